@@ -97,10 +97,10 @@ public final class ClusterCronService {
             return runAsMaster();
         }
         // Where no node is in service, as in a deployment, one that is when the grace is over takes the slot.
-        if (options.grace == null || election.self() == null || election.master() != null && !election.isEligible()) {
+        if (options.grace == null || election.master() != null && !election.isEligible()) {
             return NOT_ITS_TURN;
         }
-        return runInSlot(slot.graceEndsAt(start, options.grace), this::isEligibleNow, () -> {
+        return runInSlot(start.plus(options.grace), this::isEligibleNow, () -> {
             log.error("not run: this node is not master");
             return NOT_ITS_TURN;
         });
@@ -111,9 +111,11 @@ public final class ClusterCronService {
         if (shutdown.isRequested()) {
             return command.stopped();
         }
+        // A malformed clustercron.ini is no missing answer: each node would run the job, or none.
+        OnError then = e.exit() == ExitCode.DATA ? OnError.fail : options.onError;
         log.trace(e);
-        log.error(e.getMessage() + (options.onError == OnError.fail ? "" : " (--on-error " + options.onError + ")"));
-        return switch (options.onError) {
+        log.error(e.getMessage() + (then == OnError.fail ? "" : " (--on-error " + then + ")"));
+        return switch (then) {
             case skip -> NOT_ITS_TURN;
             case run -> run.getAsInt();
             case fail -> e.exit();
@@ -198,7 +200,15 @@ public final class ClusterCronService {
      * @return the exit code, as without a command @throws RollcallException where AWS gives no answer
      */
     public int explain(PrintStream out) {
-        elect(Duration.ZERO);
+        RollcallException doubt = null;
+        try {
+            elect(Duration.ZERO);
+        } catch (RollcallException e) {
+            if (election == null) {
+                throw e;
+            }
+            doubt = e;
+        }
         TextTable table = new TextTable("MEMBER", "STATE", "AWS SAYS", "CHOSEN", "THIS");
         for (MemberHealth health : election.members()) {
             String id = health.member().id();
@@ -210,6 +220,9 @@ public final class ClusterCronService {
                     id.equals(election.self()) ? "this instance" : null);
         }
         out.print(table);
+        if (doubt != null) {
+            throw doubt;
+        }
         out.println(election.summary());
         if (election.self() == null) {
             out.println("this instance is not a member");

@@ -26,7 +26,7 @@ final class CommandRunner {
     private final Instant latestStart;
     private final Shutdown shutdown;
     private final Log log = Log.of("clustercron");
-    private ChildProcess child;
+    private volatile ChildProcess child;
 
     /** @param timeout null for none @param shutdown whose first signal goes to the command, and whose second one kills it */
     CommandRunner(List<String> command, boolean output, Duration timeout, Instant latestStart, Shutdown shutdown) {
@@ -38,7 +38,8 @@ final class CommandRunner {
         // The command is a process of its own, to which an Error in this one means nothing.
         shutdown.outliveErrors();
         shutdown.onRequest(() -> toChild(c -> c.signal(shutdown.signal().orElse("TERM"))));
-        shutdown.beforeHalt(() -> toChild(ChildProcess::kill));
+        // Without the lock, which is held as long as a mount that hangs keeps the command from being found.
+        shutdown.beforeHalt(() -> Optional.ofNullable(child).ifPresent(ChildProcess::kill));
     }
 
     private synchronized void toChild(Consumer<ChildProcess> action) {

@@ -21,11 +21,6 @@ public record CronSlot(String job, Duration length, Instant begin) {
         return new CronSlot(job, length, Instant.ofEpochMilli(number * millis));
     }
 
-    /** When a node that is not master may take it: as long after it began as {@code grace}, or after a later start. */
-    public Instant graceEndsAt(Instant start, Duration grace) {
-        return (start.isAfter(begin) ? start : begin).plus(grace);
-    }
-
     /** From when on a run that was delayed must not begin; {@link #retention} counts on it. */
     public Instant latestStart() {
         return begin.plus(length.multipliedBy(2));

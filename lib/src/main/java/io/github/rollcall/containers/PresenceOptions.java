@@ -90,7 +90,9 @@ public final class PresenceOptions extends OptionGroup {
                 prefix == null || prefix.matches(SEGMENTS),
                 "--prefix is '" + prefix + "': expected a name such as web or eu/web");
         check(hostIp == null || hostIp() != null, "--host-ip is '" + hostIp + "': expected an address");
-        check(ttl.toSeconds() >= 3 && ttl.toDays() <= 1, "--ttl is out of range: expected 3s to 24h");
+        check(
+                ttl.toSeconds() >= 3 && ttl.compareTo(Duration.ofDays(1)) <= 0,
+                "--ttl is out of range: expected 3s to 24h");
         check(interval.toMillis() >= 1_000, "--interval is less than 1s");
     }
 

@@ -108,7 +108,7 @@ public final class ElbPresenceService {
         // Not to be killed by what is meant for a command.
         shutdown.forwardSignals(name -> {}, "USR1", "USR2");
         monitoring.start(new PresenceMonitor(targets.values(), aws.calls(), shutdown, changes));
-        if (!command.isEmpty()) {
+        if (!command.isEmpty() && !shutdown.isRequested()) {
             startCommand(command);
         }
         Map<TargetRegistration, CompletableFuture<Integer>> codes = start(this::keepPresent);
@@ -116,7 +116,7 @@ public final class ElbPresenceService {
         log.info("stopping", "reason", reason);
         monitoring.stopping(reason);
         // Once for all targets: a command that ends during the drain leaves each of them time to notice.
-        Duration drain = timing.drainTimeout != null && isServing() ? timing.drainTimeout : Duration.ZERO;
+        Duration drain = isServing() ? timing.drainTimeout : Duration.ZERO;
         // Half a second more, for a thread that gives up by itself at the deadline to log why.
         long left = TimeUnit.NANOSECONDS.toMillis(leaveBy() - shutdown.nanoTime()) + drain.toMillis() + 500;
         CompletableFuture.allOf(codes.values().toArray(CompletableFuture[]::new))
@@ -189,7 +189,7 @@ public final class ElbPresenceService {
 
     private void linger() {
         boolean hasLeft = targets.values().stream().anyMatch(target -> target.isDeregistered);
-        if (timing.linger == null || !hasLeft || !isServing()) {
+        if (timing.linger.isZero() || !hasLeft || !isServing()) {
             return;
         }
         log.info("lingering", "for", timing.linger);
@@ -202,7 +202,8 @@ public final class ElbPresenceService {
 
     /** Ends it by the signal that came, or by TERM. @return its own code, unless it ended well and leaving did not */
     private int endCommand(int left) {
-        if (!child.signal(shutdown.signal().orElse("TERM"))) {
+        // A HUP that asked for the end would only have a server read its configuration again.
+        if (!child.signal(shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM"))) {
             // It may have been a keystroke, which the terminal has sent to the command too, or a kill of this process.
             child.endsWithin(TIME_TO_END);
             child.signal("TERM");

@@ -288,7 +288,7 @@ final class TargetRegistration {
             changes.add(label, "deregister " + member, f.getMessage());
             return f.isTransient() ? ExitCode.TEMPORARY : f.exit();
         }
-        return timing.drainTimeout != null && isToDrain.getAsBoolean() ? drain(isToDrain) : ExitCode.OK;
+        return !timing.drainTimeout.isZero() && isToDrain.getAsBoolean() ? drain(isToDrain) : ExitCode.OK;
     }
 
     private boolean hasNothingToLeave(RollcallException f) {

@@ -23,14 +23,14 @@ public final class TimingOptions extends OptionGroup {
             names = "--drain-timeout",
             paramLabel = "DURATION",
             description = "After deregistering wait this long for the last requests to be served (default: do not).")
-    Duration drainTimeout;
+    Duration drainTimeout = Duration.ZERO;
 
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
             description = "After that go on this long: network load balancers send connections for a while yet"
                     + " (default: do not).")
-    Duration linger;
+    Duration linger = Duration.ZERO;
 
     @Option(
             names = "--stop-timeout",

@@ -72,8 +72,6 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
     private final boolean requireLeader;
     private final EventLoopGroup eventLoop;
     private final Map<URI, ManagedChannel> connections = new ConcurrentHashMap<>();
-    /** How many connections were made to each. */
-    private final Map<URI, Integer> made = new ConcurrentHashMap<>();
     /** How many addresses each one's name had when it was last looked up. */
     private final Map<URI, Integer> addresses = new ConcurrentHashMap<>();
     /** How often a call had to leave an endpoint, which says where the next one goes. */
@@ -82,6 +80,10 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
     private final Set<URI> leftOut = ConcurrentHashMap.newKeySet();
 
     private volatile String token;
+    /** Why etcd has not let this user in, and when: each question costs it a tenth of a second of a processor. */
+    private RollcallException refusal;
+
+    private long refusedAt;
     private volatile boolean closed;
 
     /**
@@ -158,6 +160,9 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
         if (login == null || !isRefused) {
             return false;
         }
+        if (refusal != null && System.nanoTime() - refusedAt < LOGIN_TIMEOUT.toNanos()) {
+            throw refusal;
+        }
         if (token == null || token.equals(sent)) {
             // etcd refuses a login that comes with a token that it does not know.
             token = null;
@@ -170,8 +175,12 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
             try {
                 token = await(ask(AuthGrpc.getAuthenticateMethod(), request, atMost), atMost)
                         .getToken();
+                refusal = null;
             } catch (ExecutionException | TimeoutException e) {
-                throw EtcdErrors.of(e, names(), atMost);
+                RollcallException failure = EtcdErrors.of(e, names(), atMost);
+                refusal = failure.isTransient() ? null : failure;
+                refusedAt = System.nanoTime();
+                throw failure;
             }
         }
         return true;
@@ -242,27 +251,26 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
     }
 
     private ManagedChannel connection(int turn) {
-        ManagedChannel connection = connections.computeIfAbsent(url(turn), this::connect);
+        ManagedChannel connection = connections.computeIfAbsent(url(turn), url -> connect(url, turn));
         if (closed) {
             connection.shutdownNow();
         }
         return connection;
     }
 
-    private ManagedChannel connect(URI url) {
+    private ManagedChannel connect(URI url, int turn) {
         // Where there is another endpoint to go to, a dead one is not waited for as long as an answer.
         Duration connectTimeout = urls.size() == 1 ? timeout : timeout.dividedBy(2);
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(nextAddress(url))
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address(url, turn / urls.size()))
                 .channelType(NioSocketChannel.class, InetSocketAddress.class)
                 .eventLoopGroup(eventLoop)
                 .executor(threads)
                 .offloadExecutor(threads)
                 .overrideAuthority(url.getAuthority())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
-                // etcd refuses pings that come more often than every five seconds.
+                // etcd refuses pings that come more often than every five seconds, or while there is no call.
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
-                .keepAliveWithoutCalls(true)
                 // More would not fit into the memory that there is, as bytes and as objects.
                 .maxInboundMessageSize((int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE))
                 .disableRetry();
@@ -271,12 +279,12 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
     }
 
     /** Looked up by each new connection: names of clusters move. */
-    private InetSocketAddress nextAddress(URI url) {
+    private InetSocketAddress address(URI url, int round) {
         String host = url.getHost().replaceAll("[\\[\\]]", "");
         try {
             InetAddress[] found = InetAddress.getAllByName(host);
             addresses.put(url, found.length);
-            return new InetSocketAddress(found[(made.merge(url, 1, Integer::sum) - 1) % found.length], url.getPort());
+            return new InetSocketAddress(found[round % found.length], url.getPort());
         } catch (UnknownHostException e) {
             // The call fails by that.
             return InetSocketAddress.createUnresolved(host, url.getPort());

@@ -129,8 +129,11 @@ public final class LeaderElection {
         revoke();
     }
 
-    /** One attempt. */
-    private void campaign() {
+    /** One attempt. One that is under way when this copy resigns is waited for, or it would win after that. */
+    private synchronized void campaign() {
+        if (over) {
+            return;
+        }
         // That of an election before would count with the new lease.
         revision = 0;
         // Where that has failed before, the key may be our own.

@@ -59,12 +59,7 @@ public final class Lease {
         return Duration.ofNanos(nanoTime.getAsLong() - renewed);
     }
 
-    /** Whether etcd has said that it is over. */
-    public boolean isEnded() {
-        return isEnded;
-    }
-
-    /** Has it live for its TTL from now on; if it is over, {@link #isEnded}. */
+    /** Has it live for its TTL from now on; one that is over stays so. */
     public void renew() {
         long sent = nanoTime.getAsLong();
         try {

@@ -10,8 +10,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CronSlotTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-
     @ParameterizedTest
     @CsvSource({
         "12:00:00,    1m,  12:00:00Z, at the boundary",
@@ -31,17 +29,6 @@ class CronSlotTest {
 
         assertThat(slot.begin()).as(what).isEqualTo(Instant.parse(day + begin));
         assertThat(slot.key()).isEqualTo("/clustercron/backup/" + day + begin);
-    }
-
-    @Test
-    void isOpenToAllAGraceAfterItsBeginOrAfterALaterStart() {
-        CronSlot slot = new CronSlot("backup", MINUTE, Instant.parse("2026-02-03T12:00:00Z"));
-        Duration grace = Duration.ofSeconds(20);
-
-        assertThat(slot.graceEndsAt(slot.begin().minusMillis(700), grace))
-                .isEqualTo(slot.begin().plusSeconds(20));
-        assertThat(slot.graceEndsAt(slot.begin().plusSeconds(30), grace))
-                .isEqualTo(slot.begin().plusSeconds(50));
     }
 
     /** The names of 0.1.0, so that a job runs once while a fleet is upgraded. */

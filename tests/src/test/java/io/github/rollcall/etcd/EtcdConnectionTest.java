@@ -150,6 +150,23 @@ class EtcdConnectionTest extends EtcdScene {
         assertThat(nobody).hasMessageContaining("user name is empty");
     }
 
+    /** Each attempt costs etcd 0.1 s of a processor: a fleet with an old password would take it from all other clients. */
+    @Test
+    void aRefusedLoginIsNotRepeatedAtOnce() {
+        EtcdServer server = etcd();
+        server.enableAuth("right");
+        EtcdProxy proxy = closed(EtcdProxy.before(server));
+        AtomicInteger logins = new AtomicInteger();
+        proxy.meanwhile("auth/authenticate", logins::incrementAndGet);
+        proxy.meanwhile("auth/authenticate", logins::incrementAndGet);
+        EtcdConnection etcd = authenticated(proxy.url().toString(), "wrong");
+
+        assertThat(failureOf(etcd).exit()).isEqualTo(77);
+        assertThat(failureOf(etcd).exit()).isEqualTo(77);
+
+        assertThat(logins).hasValue(1);
+    }
+
     @Test
     @Tag("servers")
     void aLearnerBeforeTheVoterKeepsNoUserOut() {

@@ -37,7 +37,6 @@ class LeaseTest extends EtcdScene {
         now.addAndGet(Duration.ofMillis(200).toNanos());
 
         assertThat(lease.isValid()).isFalse();
-        assertThat(lease.isEnded()).isFalse();
     }
 
     @Test
@@ -47,7 +46,6 @@ class LeaseTest extends EtcdScene {
 
         assertThat(catchThrowableOfType(RollcallException.class, lease::renew)).isNotNull();
 
-        assertThat(lease.isEnded()).isTrue();
         assertThat(lease.isValid()).isFalse();
         lease.revoke();
     }

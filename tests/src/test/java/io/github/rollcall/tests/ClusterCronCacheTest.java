@@ -127,7 +127,7 @@ class ClusterCronCacheTest extends ClusterCronScene {
     void anIniFileThatIsMalformedIsNamedWithTheOption(String line, String said) throws IOException {
         ini("[cache]", line);
 
-        Run run = run(first, "elb", web);
+        Run run = run(first, "--on-error", "run", "elb", web);
 
         assertThat(run.exit()).isEqualTo(65);
         assertThat(run.err()).contains("clustercron.ini has ").contains(said).hasLineCount(1);

@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is promised of clustercron: {@code --slot}, {@code --job} and {@code --grace}. */
 @Order(3)
@@ -231,10 +233,13 @@ class ClusterCronSlotTest extends ClusterCronScene {
         assertThat(timesRun()).isOne();
     }
 
-    /** As in a deployment, when cron fires while no node is in service. */
-    @Test
-    void aNodeThatIsInServiceOnlyAfterTheGraceTakesTheSlot() throws IOException {
-        aws.answer("DescribeInstanceHealth", 2, instanceHealth(first, "OutOfService", "ELB", "It is new."));
+    /** As in a deployment, when cron fires while no node is in service, or registered. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatIsInServiceOnlyAfterTheGraceTakesTheSlot(boolean isRegistered) throws IOException {
+        String isNew = instanceHealth(first, "OutOfService", "ELB", "It is new.");
+        String answer = isRegistered ? isNew : isNew.replaceAll("(?s)<member>.*</member>", "");
+        aws.answer("DescribeInstanceHealth", 2, answer);
         assertThat(tool(first).run().exit()).as("without --grace").isEqualTo(1);
 
         assertThat(tool(first, "--grace", "1s").run().exit()).isZero();

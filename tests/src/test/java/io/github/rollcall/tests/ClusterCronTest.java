@@ -199,6 +199,17 @@ class ClusterCronTest extends ClusterCronScene {
         assertThat(on("i-0123", "--explain", "alb", api).run().out()).endsWith("\nthis instance is not a member\n");
     }
 
+    @Test
+    void explainPrintsTheMembersAlsoWhereTheMastersHealthIsInDoubt() {
+        String web = classic();
+        aws.answer("DescribeInstanceHealth", ALWAYS, instanceHealth(first, "Unknown", "ELB", "A transient error."));
+
+        Run run = on(first, "--explain", "elb", web).run();
+
+        assertThat(run.exit()).isEqualTo(75);
+        assertThat(run.out()).contains(first + "  unknown");
+    }
+
     private static String member(String id, int port, String state) {
         return "<member><Target><Id>" + id + "</Id><Port>" + port + "</Port></Target><TargetHealth><State>" + state
                 + "</State></TargetHealth></member>";
