@@ -59,7 +59,7 @@ record LoadBalancerReconciler(
             state.isManaged = true;
             state.owned = Set.of();
         }
-        state.hadKeys |= !desired.isEmpty();
+        state.needsLastReading |= !desired.isEmpty();
         if (register(state, desired, actual)
                 || !desired.members().equals(keys.get().members())) {
             // That takes a while: who is to leave is asked of the keys as they are then.
@@ -125,7 +125,7 @@ record LoadBalancerReconciler(
         if (!desired.stale().isEmpty() && !isHeldBack && restored.get() == null) {
             store.deleteUnchanged(desired.stale());
         }
-        return desired.isEmpty() && !isHeldBack && !state.hadKeys
+        return desired.isEmpty() && !isHeldBack && !state.needsLastReading
                 ? unmanage(state, actual.members().isEmpty() ? "empty" : "no keys")
                 : Optional.empty();
     }

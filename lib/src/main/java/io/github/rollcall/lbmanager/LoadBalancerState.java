@@ -49,8 +49,8 @@ final class LoadBalancerState {
     volatile Wait switchOver;
     /** Whether AWS has no such load balancer; then what is known has a problem that says so. */
     volatile boolean isMissing;
-    /** Whether it has had keys since it was read. */
-    volatile boolean hadKeys;
+    /** Whether it has to be read once more before it is let go: any reading so far may have begun while it had keys. */
+    volatile boolean needsLastReading = true;
 
     private MemberSnapshot known;
     /** When that was changed by us, or began to be read, as {@link System#nanoTime()}: a reading that began before is older. */
@@ -115,7 +115,6 @@ final class LoadBalancerState {
             isMissing = reading == null;
             String missing = "AWS has no " + id + ": check the region and the name (Route 53: the zone) in its keys";
             known = isMissing ? MemberSnapshot.failed(new RollcallException(ExitCode.CONFIG, missing)) : reading;
-            hadKeys = false;
         }
     }
 

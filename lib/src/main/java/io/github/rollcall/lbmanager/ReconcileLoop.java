@@ -128,8 +128,9 @@ final class ReconcileLoop {
             state.retryAt = again.filter(delay -> state.problem() != null)
                     .map(Instant.now()::plus)
                     .orElse(null);
-            if (again.isEmpty() && state.hadKeys && !desired.hasKeys(id)) {
-                // Before it is let go, for a member that was added since goes with the last key.
+            if (again.isEmpty() && state.needsLastReading && !desired.hasKeys(id)) {
+                // A member that was added by hand since the reading before goes with the last key.
+                state.needsLastReading = false;
                 MemberSnapshot left = state.known();
                 state.read(reconciler.apis());
                 if (desired.hasKeys(id)) {

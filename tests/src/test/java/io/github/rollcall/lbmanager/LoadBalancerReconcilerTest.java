@@ -175,7 +175,8 @@ class LoadBalancerReconcilerTest {
                 read();
             }
             Optional<Duration> again = reconciler().reconcile(state, () -> keys.members(web));
-            if (again.isEmpty() && state.hadKeys && !keys.hasKeys(web)) {
+            if (again.isEmpty() && state.needsLastReading && !keys.hasKeys(web)) {
+                state.needsLastReading = false;
                 read();
             } else if (again.isEmpty() || !again.get().isZero()) {
                 return again;
@@ -597,6 +598,23 @@ class LoadBalancerReconcilerTest {
         };
         delete("i-1");
         wake(loop);
+
+        assertThat(aws.now()).isEmpty();
+        assertThat(store.managed()).isEmpty();
+    }
+
+    @Test
+    void whoWasAddedByHandGoesWithTheLastKeyAlsoDuringAResync() {
+        ReconcileLoop loop = loop("i-1");
+        aws.shown = () -> {
+            aws.shown = () -> aws.members;
+            Set<Member> read = Set.copyOf(aws.members);
+            aws.members.add(new Member("i-9", null));
+            delete("i-1");
+            return read;
+        };
+        loop.readAll(false);
+        time.runAll();
 
         assertThat(aws.now()).isEmpty();
         assertThat(store.managed()).isEmpty();
