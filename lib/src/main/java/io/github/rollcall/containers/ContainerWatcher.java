@@ -30,6 +30,9 @@ final class ContainerWatcher {
     /** A container that still runs so long after a stop signal goes on, as Java does after QUIT. */
     private static final Duration LONGEST_STOP = Duration.ofMinutes(5);
 
+    /** How long Docker may list a container that has died. If it still does so then, its start was missed. */
+    private static final Duration LISTED_DEAD = Duration.ofSeconds(2);
+
     private final DockerContainers docker;
     private final PresenceOptions options;
     private final Shutdown shutdown;
@@ -43,6 +46,9 @@ final class ContainerWatcher {
 
     /** Containers that were sent a stop signal and not started since, and when. */
     private final Map<String, Long> stopping = new HashMap<>();
+
+    /** Containers that have died and were not started since, and when. */
+    private final Map<String, Long> died = new HashMap<>();
 
     private volatile EventStream stream;
     private volatile Instant lastSeen;
@@ -132,8 +138,10 @@ final class ContainerWatcher {
             if (event.action().equals("start")) {
                 seen.remove(event.id());
                 stopping.remove(event.id());
+                died.remove(event.id());
             } else if (event.action().equals("die")) {
                 seen.remove(event.id());
+                died.put(event.id(), shutdown.nanoTime());
             } else if (options.withdrawOnStopSignal && event.isStopSignal()) {
                 stopping.put(event.id(), shutdown.nanoTime());
             }
@@ -144,9 +152,10 @@ final class ContainerWatcher {
     private void list(String hostIp) {
         Instant asked = Instant.now();
         stopping.values().removeIf(at -> shutdown.nanoTime() - at > LONGEST_STOP.toNanos());
+        died.values().removeIf(at -> shutdown.nanoTime() - at > LISTED_DEAD.toNanos());
         Map<String, PublishedPorts> now = new HashMap<>();
         docker.list(options.labels, options.names).stream()
-                .filter(options::includes)
+                .filter(container -> options.includes(container) && !died.containsKey(container.id()))
                 .forEach(container -> now.put(container.id(), known(container.at(hostIp))));
         stopping.keySet().retainAll(now.keySet());
         seen = now;
