@@ -68,6 +68,7 @@ write_files:
       Description=The group's lifecycle hooks wait for this node's member of the etcd cluster
       After=network-online.target
       [Service]
+      EnvironmentFile=-/etc/default/etcd-in-group
       ExecStart=/usr/local/sbin/lifecycle-hooks
       Restart=on-failure
       RestartSec=5s

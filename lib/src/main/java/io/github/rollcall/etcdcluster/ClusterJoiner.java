@@ -128,7 +128,7 @@ final class ClusterJoiner implements AutoCloseable {
             case JOIN -> {
                 // Before it is added: a member that cannot be started takes a part of the quorum away.
                 EtcdEnvironment.ofMember(view, "existing", view.initialCluster(view.knownMembers()));
-                yield existing(view, change(view, decision));
+                yield join(view, decision);
             }
             case DONE -> mode == Mode.CLIENT ? EtcdEnvironment.ofClients(view) : EtcdEnvironment.NOTHING;
             default -> {
@@ -140,6 +140,20 @@ final class ClusterJoiner implements AutoCloseable {
                 yield mode == Mode.START ? null : EtcdEnvironment.NOTHING;
             }
         };
+    }
+
+    /** An add whose answer is late may yet be done: as this node's vote is missing then, it looks again, whatever is left of {@code --wait}. */
+    EtcdEnvironment join(ClusterView view, Decision decision) {
+        try {
+            return existing(view, change(view, decision));
+        } catch (RollcallException f) {
+            if (!f.isTransient() || inLine != null) {
+                throw f;
+            }
+            inLine = view;
+            lastInLine = shutdown.nanoTime() + START.toNanos();
+            return null;
+        }
     }
 
     /**
@@ -220,7 +234,7 @@ final class ClusterJoiner implements AutoCloseable {
      * Has a member with a quorum change one, if that is still as it was observed: this process may have been paused since, and a dead member's
      * disk have been attached to another instance. What etcd does not do now it may do later.
      *
-     * @return the members afterwards; after an add as listed shortly after it, so that who was added at the same moment is among them
+     * @return the members afterwards
      */
     EtcdMembership change(ClusterView view, Decision change) {
         if (shutdown.isRequested()) {
@@ -264,15 +278,21 @@ final class ClusterJoiner implements AutoCloseable {
 
     private EtcdMembership change(EtcdCluster cluster, Decision change, ClusterView view) {
         return switch (change.verdict()) {
-            case JOIN -> {
-                cluster.add(view.peerUrl(), view.options().learner);
-                // Another add may have been agreed on together with this one, and etcd compares the whole list.
-                shutdown.sleepUnlessStopped(SHORTLY);
-                yield cluster.members();
-            }
+            case JOIN -> withSimultaneousAdds(cluster.add(view.peerUrl(), view.options().learner), cluster);
             case UPDATE_PEER_URL -> cluster.updatePeerUrls(change.member().id(), List.of(view.peerUrl()));
             case PROMOTE -> cluster.promote(change.member().id());
             default -> cluster.remove(change.member().id());
         };
+    }
+
+    /** The add's own response, unless the list has changed right after it: two adds may be agreed on together, and etcd compares the whole list. */
+    private EtcdMembership withSimultaneousAdds(EtcdMembership response, EtcdCluster cluster) {
+        shutdown.sleepUnlessStopped(SHORTLY);
+        try {
+            return cluster.members();
+        } catch (RollcallException unanswered) {
+            // As from one member to two, which have no leader until this node has started.
+            return response;
+        }
     }
 }

@@ -64,7 +64,7 @@ record ClusterObserver(
 
     private DataDirectory data() {
         try {
-            return DataDirectory.read(options.dataDir(), options.walDir);
+            return DataDirectory.read(options.dataDir(), options.walDir());
         } catch (RollcallException f) {
             if (isToStart) {
                 throw f;

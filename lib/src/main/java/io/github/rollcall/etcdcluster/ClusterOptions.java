@@ -34,7 +34,7 @@ public final class ClusterOptions extends OptionGroup {
             paramLabel = "DIR",
             defaultValue = "${env:ETCD_WAL_DIR}",
             description = "etcd's separate directory for its log, if it has one (default: ETCD_WAL_DIR).")
-    Path walDir;
+    private Path walDir;
 
     @Option(
             names = "--client-scheme",
@@ -97,6 +97,11 @@ public final class ClusterOptions extends OptionGroup {
 
     Path dataDir() {
         return isDataDirGiven() ? dataDir : DEFAULT_DATA_DIR;
+    }
+
+    /** Null for the usual place, as where the variable is empty. */
+    Path walDir() {
+        return walDir == null || walDir.toString().isEmpty() ? null : walDir;
     }
 
     EtcdUrls urls() {

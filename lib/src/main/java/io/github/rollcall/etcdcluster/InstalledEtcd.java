@@ -28,7 +28,7 @@ record InstalledEtcd(String command) {
             return;
         }
         if (isNew) {
-            DataDirectory.checkWritable(view.options().dataDir(), view.options().walDir);
+            DataDirectory.checkWritable(view.options().dataDir(), view.options().walDir());
         }
         if (oldest >= 0 && (minor(installed) > oldest + 1 || isNew && minor(installed) < oldest)) {
             throw new RollcallException(

@@ -73,6 +73,33 @@ class MemberChangesTest extends ClusterScene {
         }
     }
 
+    @Test
+    void theListComesFromTheAddsOwnResponse() {
+        try (EtcdServer etcd = EtcdServer.start();
+                EtcdConnection client = etcd.connect()) {
+            serves(etcd, client.cluster().members().members().get(0));
+            Shutdown endsEtcd = new Shutdown(System::nanoTime, (time, stopped) -> etcd.kill(), code -> {});
+
+            EtcdMembership after = change(endsEtcd, Decision.change(Verdict.JOIN, null, ""));
+
+            assertThat(after.members()).flatMap(EtcdMember::peerUrls).hasSize(2).contains(url(A));
+        }
+    }
+
+    /** It may yet be done, and this node's vote is missing then. */
+    @Test
+    void afterAnAddWithoutAnAnswerItLooksAgain() {
+        Decision add = Decision.change(Verdict.JOIN, null, "");
+        try (EtcdServer etcd = EtcdServer.start();
+                ClusterJoiner joiner = new ClusterJoiner(Mode.START, null, new EtcdOptions(), Shutdown.byCode())) {
+            serves(etcd, started(3, C));
+            etcd.kill();
+
+            assertThat(joiner.join(view(A), add)).isNull();
+            assertThatThrownBy(() -> joiner.join(view(A), add)).hasMessageContaining("cannot be reached");
+        }
+    }
+
     private EtcdMembership change(Shutdown shutdown, Decision change) {
         try (ClusterJoiner joiner = new ClusterJoiner(Mode.START, null, new EtcdOptions(), shutdown)) {
             return joiner.change(view(A), change);

@@ -44,7 +44,8 @@ class FreshInstanceTest extends ElbPresenceScene {
             """;
 
     /** In place of etcd: tells what it was given. */
-    private static final String ETCD = "#!/bin/sh\necho \"etcd $ETCD_NAME in $ETCD_DATA_DIR\"\nexec sleep infinity\n";
+    private static final String ETCD =
+            "#!/bin/sh\necho \"etcd $ETCD_NAME in $ETCD_DATA_DIR, no proxy for $NO_PROXY\"\nexec sleep infinity\n";
 
     /** A unit of somebody else's. */
     private static final String RUNS = "[Service]\nExecStart=/bin/sleep infinity\n";
@@ -182,7 +183,7 @@ class FreshInstanceTest extends ElbPresenceScene {
         isInTheLoadBalancerWhileNginxRuns(output);
         assertThat(machine.run("sh", "-c", "command -v java").exit()).isNotZero();
         Map.of(
-                        "etcd-in-group", "etcd me in /var/lib/etcd\n",
+                        "etcd-in-group", "etcd me in /var/lib/etcd, no proxy for \\*\n",
                         "etcd-presence", "etcd-presence --all --prefix .* on http://etcd\\.example\\.com:2379\n",
                         "lbmanager",
                                 "lbmanager --ha --http 127.0.0.1:9102 --switch-timeout 10m on http://etcd\\.example\\.com:2379\na key\n")
@@ -278,7 +279,7 @@ class FreshInstanceTest extends ElbPresenceScene {
                 + " -e rollcall_url=" + web.url()
                 + "/stubs -e rollcall_tool=etcd-aws-cluster -e rollcall_unit=etcd-in-group");
         await("in place of the package's own server")
-                .until(() -> sh("journalctl -o cat -u etcd-in-group").contains("etcd me in /var/lib/etcd\n"));
+                .until(() -> sh("journalctl -o cat -u etcd-in-group").contains("etcd me in /var/lib/etcd,"));
     }
 
     private String sh(String commands) {
