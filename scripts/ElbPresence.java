@@ -103,9 +103,9 @@ class ElbPresence extends Tool {
         checkOptions();
         List<String> names = namesOr(elbs, "--elb", "ELB_NAME");
         List<String> groupNames = namesOr(groups, "--target-group", "TARGET_GROUP");
-        if (names.isEmpty() && groupNames.isEmpty()) {
-            throw usage("no load balancer: give --elb NAME or --target-group NAME, or set ELB_NAME or TARGET_GROUP");
-        }
+        check(
+                !names.isEmpty() || !groupNames.isEmpty(),
+                "no load balancer: give --elb NAME or --target-group NAME, or set ELB_NAME or TARGET_GROUP");
         boolean once = mode.registerOnly || mode.deregisterOnly || mode.status || dryRun;
         ElbPresenceService service = new ElbPresenceService(
                 aws.clients(identity.metadata()),

@@ -91,9 +91,7 @@ class EtcdAwsCluster extends Tool {
 
     @Override
     public Integer call() {
-        if (mode.client && cluster.group() == null) {
-            throw usage("--client needs --asg: the group whose cluster is looked for");
-        }
+        check(!mode.client || cluster.group() != null, "--client needs --asg: the group whose cluster is looked for");
         InstanceIdentity me = mode.client ? null : identity.instance();
         Shutdown shutdown = stopOnSignals();
         AwsClients clients = aws.clients(identity.metadata());

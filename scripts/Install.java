@@ -69,9 +69,7 @@ class Install extends Tool {
     @Override
     public Integer call() throws InterruptedException {
         Installer installer = new Installer(to, libDir, systemd ? unitDir.toAbsolutePath() : null);
-        if (deb && bundle == null) {
-            throw usage("--deb makes a package of a bundle: give --bundle DIR, too");
-        }
+        check(!deb || bundle != null, "--deb makes a package of a bundle: give --bundle DIR, too");
         try {
             if (remove) {
                 installer.remove(tools);

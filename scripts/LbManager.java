@@ -73,9 +73,7 @@ class LbManager extends Tool {
 
         @Override
         public Integer call() {
-            if (once && how.ha()) {
-                throw usage("--once does not go with --ha: a copy that ends stands for no election");
-            }
+            check(!once || !how.ha(), "--once does not go with --ha: a copy that ends stands for no election");
             if (dryRun) {
                 int code = plan(how.rules(), balancers);
                 return code == Survey.SOMETHING ? ExitCode.OK : code;

@@ -2,7 +2,6 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.OptionGroup;
-import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -56,11 +55,7 @@ public final class AwsOptions extends OptionGroup {
             paramLabel = "URL",
             description = "Send AWS calls here (default: AWS_ENDPOINT_URL, else the region's endpoints).")
     void setEndpoint(String url) {
-        try {
-            endpoint = AwsEnvironment.url("--endpoint-url", url);
-        } catch (RollcallException f) {
-            throw usage(f.getMessage());
-        }
+        endpoint = AwsEnvironment.url("--endpoint-url", url);
     }
 
     /** AWS, called as these options say. For a tool that does not ask which instance it runs on. */

@@ -56,7 +56,7 @@ public final class ClusterCronService {
     /**
      * @param health the members', from AWS or a {@link HealthCache}
      * @param etcd called only where a slot is asked for
-     * @throws picocli.CommandLine.ParameterException where the options do not go together
+     * @throws RollcallException usage, where the options do not go together
      */
     public ClusterCronService(
             CronOptions options,
@@ -77,7 +77,7 @@ public final class ClusterCronService {
         command = new CommandRunner(options.command(), options.output, options.timeout, latestStart, shutdown);
     }
 
-    /** Runs the command if it is this node's turn; logs errors. @return its exit code, or 0, 1 or the error's */
+    /** Runs the command if it is this node's turn; logs errors. @return its exit code, or 0, 1 or the error's @throws RollcallException usage or malformed */
     public int run() {
         try {
             elect(PATIENCE);
@@ -111,11 +111,14 @@ public final class ClusterCronService {
         if (shutdown.isRequested()) {
             return command.stopped();
         }
-        // A malformed clustercron.ini is no missing answer: each node would run the job, or none.
-        OnError then = e.exit() == ExitCode.DATA ? OnError.fail : options.onError;
+        if (e.exit() == ExitCode.USAGE || e.exit() == ExitCode.DATA) {
+            // A mistake in the options or in clustercron.ini is no missing answer: each node would run the job, or
+            // none.
+            throw e;
+        }
         log.trace(e);
-        log.error(e.getMessage() + (then == OnError.fail ? "" : " (--on-error " + then + ")"));
-        return switch (then) {
+        log.error(e.getMessage() + (options.onError == OnError.fail ? "" : " (--on-error " + options.onError + ")"));
+        return switch (options.onError) {
             case skip -> NOT_ITS_TURN;
             case run -> run.getAsInt();
             case fail -> e.exit();

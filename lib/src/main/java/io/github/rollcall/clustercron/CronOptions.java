@@ -14,7 +14,6 @@ import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Which job is run, whose turn it is, and how often. Part of a command by {@code @Mixin}. */
@@ -123,7 +122,7 @@ public final class CronOptions extends OptionGroup {
         return command().get(0).replaceFirst(".*/", "") + "-" + Digests.of(whole, 12);
     }
 
-    /** @throws ParameterException where the options do not go together */
+    /** @throws RollcallException usage, where the options do not go together */
     void check() {
         check(slot != null || job == null, "--job goes with --slot");
         check(slot != null || grace == null, "--grace goes with --slot");

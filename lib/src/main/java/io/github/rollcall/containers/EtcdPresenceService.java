@@ -41,7 +41,7 @@ public final class EtcdPresenceService implements Monitored {
 
     private boolean ready;
 
-    /** Asks nothing yet. @throws picocli.CommandLine.ParameterException where an option cannot be used */
+    /** Asks nothing yet. @throws RollcallException usage, where an option cannot be used */
     public EtcdPresenceService(
             DockerContainers docker,
             EtcdConnection etcd,
@@ -60,9 +60,7 @@ public final class EtcdPresenceService implements Monitored {
     public int run() {
         monitoring.start(this);
         new DaemonThreads("docker").newThread(this::work).start();
-        String reason = shutdown.await();
-        LOG.info("stopping", "reason", reason);
-        monitoring.stopping(reason);
+        monitoring.awaitStop(shutdown, LOG);
         int code = withdrawAll();
         etcd.close();
         monitoring.close();
@@ -82,7 +80,7 @@ public final class EtcdPresenceService implements Monitored {
         } catch (RuntimeException | Error e) {
             // Whatever it is: keys must not be kept alive when no one looks at the containers any more.
             if (e instanceof Error || !shutdown.isRequested()) {
-                shutdown.fail(e, "etcd or Docker cannot be used");
+                shutdown.fail(e);
             }
         }
     }

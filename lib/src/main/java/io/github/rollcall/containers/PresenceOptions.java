@@ -5,7 +5,6 @@ import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Which containers are published, under which keys, and how. Part of a command by {@code @Mixin}; not changed once parsed. */
 public final class PresenceOptions extends OptionGroup {
@@ -75,7 +74,7 @@ public final class PresenceOptions extends OptionGroup {
             description = "How long a removal that fails is retried at the end (default: ${DEFAULT-VALUE}).")
     Duration stopTimeout;
 
-    /** @throws ParameterException with a sentence that names the option, when one cannot be used */
+    /** @throws RollcallException usage, with a sentence that names the option, when one cannot be used */
     void check() {
         check(all == names.isEmpty(), "which containers? Give --container NAME, or --all");
         check(all || labels.isEmpty(), "--label goes with --all");

@@ -112,9 +112,7 @@ public final class ElbPresenceService {
             startCommand(command);
         }
         Map<TargetRegistration, CompletableFuture<Integer>> codes = start(this::keepPresent);
-        String reason = shutdown.await();
-        log.info("stopping", "reason", reason);
-        monitoring.stopping(reason);
+        monitoring.awaitStop(shutdown, log);
         // Once for all targets: a command that ends during the drain leaves each of them time to notice.
         Duration drain = isServing() ? timing.drainTimeout : Duration.ZERO;
         // Half a second more, for a thread that gives up by itself at the deadline to log why.

@@ -9,7 +9,9 @@ import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Threads;
 import io.grpc.MethodDescriptor;
 import java.net.PasswordAuthentication;
 import java.net.URI;
@@ -21,10 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -44,11 +42,12 @@ public final class EtcdConnection implements AutoCloseable {
     private final OutageLog unwritable = new OutageLog(Log.of("etcd"));
     private volatile boolean closed;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
-    /** For leases: where etcd is silent, as many calls wait for it at once. */
-    private final ExecutorService workers = Executors.newFixedThreadPool(16, new DaemonThreads("etcd"));
-    /** What comes after it was closed is not done. */
-    private final ScheduledExecutorService timer =
-            new ScheduledThreadPoolExecutor(1, new DaemonThreads("etcd"), new ThreadPoolExecutor.DiscardPolicy());
+    /** Where etcd is silent, 16 wait for it at once. An Error is its thread's, and ends the process. */
+    final ReconcileQueue<LeasedKeys> leases = new ReconcileQueue<>(
+            16,
+            keys -> "",
+            keys -> closed ? Optional.empty() : keys.reconcile(),
+            new Threads(EtcdConnection::uncaught));
 
     /** @param requireLeader whether a member without a leader refuses, so that another is asked, or answers what it knows by itself */
     EtcdConnection(
@@ -120,8 +119,6 @@ public final class EtcdConnection implements AutoCloseable {
         client.close();
         endpoints.close();
         threads.shutdownNow();
-        timer.shutdownNow();
-        workers.shutdownNow();
     }
 
     // --- for this package, in jetcd's terms
@@ -184,18 +181,7 @@ public final class EtcdConnection implements AutoCloseable {
         unwritable.recovered();
     }
 
-    /** Does something later, on a thread where it may ask, unless this is closed by then. */
-    Future<?> after(Duration delay, Runnable task) {
-        // An Error of the task is its thread's, and ends the process. The timer would keep it, as where no thread can
-        // be made for it.
-        Runnable handOver = () -> {
-            try {
-                workers.execute(task);
-            } catch (Error e) {
-                Thread thread = Thread.currentThread();
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-            }
-        };
-        return timer.schedule(handOver, delay.toNanos(), TimeUnit.NANOSECONDS);
+    private static void uncaught(Throwable thrown) {
+        Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), thrown);
     }
 }

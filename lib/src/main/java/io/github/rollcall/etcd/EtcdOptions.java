@@ -49,19 +49,24 @@ public final class EtcdOptions extends OptionGroup {
     /** The endpoints, as URLs with a scheme: https where none is given and there is a certificate or a CA. */
     public List<URI> endpoints() {
         if (!endpoints.isEmpty()) {
-            return endpoints.stream().map(text -> url("--endpoints", text)).toList();
+            return endpointsOfOption();
         }
         String source = variable("ETCDCTL_ENDPOINTS") != null ? "ETCDCTL_ENDPOINTS" : "ETCD_HOST";
         String texts = Objects.requireNonNullElse(variable(source), DEFAULT);
         return Stream.of(texts.split(",")).map(text -> url(source, text)).toList();
     }
 
+    /** Those that {@code --endpoints} names, whatever variables say; none without it. */
+    public List<URI> endpointsOfOption() {
+        return endpoints.stream().map(text -> url("--endpoints", text)).toList();
+    }
+
     private URI url(String source, String given) {
         String text = given.strip();
         String scheme = trust() == null && certificate() == null ? "http://" : "https://";
-        if (text.contains("@")) {
-            throw usage(source + " has a user or a password in a URL: give them by --user and ETCDCTL_PASSWORD");
-        }
+        check(
+                !text.contains("@"),
+                source + " has a user or a password in a URL: give them by --user and ETCDCTL_PASSWORD");
         try {
             URI url = URI.create(text.contains("://") ? text : scheme + text);
             if (url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
@@ -89,9 +94,7 @@ public final class EtcdOptions extends OptionGroup {
     /** The client certificate's file, or null; given together with {@link #key()} or not at all. */
     public Path certificate() {
         Path certificate = file(cert, "ETCDCTL_CERT");
-        if ((certificate == null) != (key() == null)) {
-            throw usage("--cert and --key go together");
-        }
+        check((certificate == null) == (key() == null), "--cert and --key go together");
         return certificate;
     }
 
@@ -102,18 +105,14 @@ public final class EtcdOptions extends OptionGroup {
 
     /** Name and password, or null where etcd wants none. */
     public PasswordAuthentication login() {
-        if (user != null && user.contains(":")) {
-            throw usage("--user takes a name only: give the password in ETCDCTL_PASSWORD");
-        }
+        check(user == null || !user.contains(":"), "--user takes a name only: give the password in ETCDCTL_PASSWORD");
         String from = user != null ? user : variable("ETCDCTL_USER");
         if (from == null) {
             return null;
         }
         String[] both = from.split(":", 2);
         String password = both.length == 2 ? both[1] : variable("ETCDCTL_PASSWORD");
-        if (password == null) {
-            throw usage("no password for etcd user '" + both[0] + "': set ETCDCTL_PASSWORD");
-        }
+        check(password != null, "no password for etcd user '" + both[0] + "': set ETCDCTL_PASSWORD");
         return new PasswordAuthentication(both[0], password.toCharArray());
     }
 

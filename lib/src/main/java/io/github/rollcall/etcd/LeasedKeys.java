@@ -11,14 +11,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -51,10 +50,7 @@ public final class LeasedKeys {
     private volatile boolean closed;
     private volatile Map<String, String> desired = Map.of();
 
-    /** How often {@link #work} was called since it began. */
-    private final AtomicInteger calls = new AtomicInteger();
-
-    // What follows is changed by that alone; what is volatile may be looked at by others.
+    // What follows is changed by reconcile alone; what is volatile may be looked at by others.
 
     /** What was put under the lease, with what is left to others; null while that is not all of it. */
     private volatile Map<String, String> held = desired;
@@ -73,7 +69,6 @@ public final class LeasedKeys {
     private int failures;
     private volatile Instant retryAt;
     private volatile RollcallException problem;
-    private Future<?> alarm = CompletableFuture.completedFuture(null);
 
     /**
      * Nothing is in etcd until {@link #setDesired}.
@@ -105,7 +100,7 @@ public final class LeasedKeys {
 
     private void desire(Map<String, String> keysAndValues) {
         desired = Map.copyOf(keysAndValues);
-        etcd.after(Duration.ZERO, this::work);
+        etcd.leases.add(this);
     }
 
     /** Whether etcd has what is desired, as last heard. */
@@ -146,20 +141,8 @@ public final class LeasedKeys {
 
     // --- what is to be done
 
-    /** On one thread at a time: a call meanwhile has that thread go on. */
-    private void work() {
-        if (calls.getAndIncrement() == 0) {
-            int taken;
-            do {
-                taken = calls.get();
-                doAll();
-            } while (!calls.compareAndSet(taken, 0));
-        }
-    }
-
-    /** What there is to do, one request after the other; and sets the alarm for what comes later. */
-    private void doAll() {
-        alarm.cancel(false);
+    /** Does what there is to do, one request after the other; on one thread at a time. @return when to do it again, if ever */
+    Optional<Duration> reconcile() {
         try {
             synchronize();
             failures = 0;
@@ -170,15 +153,16 @@ public final class LeasedKeys {
         } catch (RuntimeException e) {
             failed(new RollcallException(ExitCode.SOFTWARE, "internal error: " + e, e));
         }
-        if (lease != null || failures > 0) {
-            // Not exactly: what was begun together is not to be repeated together indefinitely.
-            int percent = ThreadLocalRandom.current().nextInt(80, 101);
-            Duration pause = failures > 0
-                    ? Duration.between(Instant.now(), retryAt)
-                    : lookEvery.multipliedBy(percent).dividedBy(100).minus(lease.sinceRenewal());
-            // Never at once again: a condition that was not thought of must not make a busy loop.
-            alarm = etcd.after(max(List.of(pause, Duration.ofMillis(1))), this::work);
+        if (lease == null && failures == 0) {
+            return Optional.empty();
         }
+        // Not exactly: what was begun together is not to be repeated together indefinitely.
+        int percent = ThreadLocalRandom.current().nextInt(80, 101);
+        Duration pause = failures > 0
+                ? Duration.between(Instant.now(), retryAt)
+                : lookEvery.multipliedBy(percent).dividedBy(100).minus(lease.sinceRenewal());
+        // Never at once again: a condition that was not thought of must not make a busy loop.
+        return Optional.of(max(List.of(pause, Duration.ofMillis(1))));
     }
 
     private void report() {

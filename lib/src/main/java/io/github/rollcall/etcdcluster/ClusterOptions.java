@@ -4,10 +4,8 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcd.PemFiles;
 import io.github.rollcall.tool.OptionGroup;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
@@ -111,11 +109,6 @@ public final class ClusterOptions extends OptionGroup {
     /** The token where the group has this name, which may be empty where it is not known. */
     String token(String group) {
         return token != null ? token : group.isEmpty() ? "etcd-cluster" : group;
-    }
-
-    /** Further client URLs to ask, where a cluster is expected. */
-    List<URI> endpoints(EtcdOptions etcd) {
-        return spec().commandLine().getParseResult().hasMatchedOption("--endpoints") ? etcd.endpoints() : List.of();
     }
 
     void check() {

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /**
  * What {@code etcd-aws-cluster} does. Each method ends at once when the shutdown is requested: nothing is printed
  * then, and what was begun goes on at the next start. Each throws a {@link RollcallException} when it is refused or its time is over,
- * and a {@link picocli.CommandLine.ParameterException} when the options do not fit together. Not thread-safe.
+ * and when the options do not fit together. Not thread-safe.
  *
  * @param me this instance, or null for {@link Mode#CLIENT}
  * @param patience how long it is retried what may pass
@@ -91,7 +91,7 @@ public record EtcdClusterService(
                     // Closed by then: a JVM that ends waits 0.3 s for threads that wait for the network.
                     try (Prober prober = options.prober(etcd)) {
                         ClusterObserver observer = new ClusterObserver(
-                                options, options.endpoints(etcd), me, groups, prober, mode == Mode.START, log);
+                                options, etcd.endpointsOfOption(), me, groups, prober, mode == Mode.START, log);
                         try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, shutdown)) {
                             return work.apply(observer, joiner);
                         }

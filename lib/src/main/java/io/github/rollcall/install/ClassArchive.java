@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TrainingRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

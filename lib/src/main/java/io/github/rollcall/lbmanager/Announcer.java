@@ -84,9 +84,7 @@ public final class Announcer implements Monitored {
             log.info("ready");
             monitoring.ready("announced " + text);
         }
-        String reason = shutdown.await();
-        ready = false;
-        monitoring.stopping(reason);
+        String reason = monitoring.awaitStop(shutdown, log);
         boolean isWithdrawn = lease.close(LAST_WORDS).join();
         if (isWithdrawn) {
             log.info("withdrawn", "reason", reason);
@@ -132,8 +130,8 @@ public final class Announcer implements Monitored {
 
     @Override
     public String notReadyBecause() {
-        if (isDeleted) {
-            return DELETED;
+        if (isDeleted || shutdown.isRequested()) {
+            return isDeleted ? DELETED : "stopping";
         }
         return ready ? lease.notInSyncBecause() : "not in service yet";
     }

@@ -16,9 +16,11 @@ import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.Threads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -77,7 +79,7 @@ public final class ManagerService implements Monitored {
         patience = resync.multipliedBy(3);
         ChangeRules rules = how.rules();
         this.shutdown = shutdown;
-        threads = new Threads(shutdown);
+        threads = new Threads(shutdown::fail);
         AwsClients aws = balancers.clients();
         desired = new DesiredState(configPath);
         watcher = new PrefixWatcher(etcd, configPath + "/", resync, this::keysChanged, this::etcdReset);
@@ -103,9 +105,7 @@ public final class ManagerService implements Monitored {
         }
         Thread watching = threads.start("etcd", watcher::run);
         threads.watched(() -> manage(monitoring));
-        String reason = shutdown.await();
-        log.info("stopping", "reason", reason);
-        monitoring.stopping(reason);
+        monitoring.awaitStop(shutdown, log);
         loop.active = false;
         watching.interrupt();
         restoreGuard.noteRevision();

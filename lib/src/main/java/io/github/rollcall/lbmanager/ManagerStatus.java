@@ -9,6 +9,7 @@ import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.process.Status.Level;
+import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;

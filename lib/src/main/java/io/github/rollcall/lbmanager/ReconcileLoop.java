@@ -4,6 +4,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;

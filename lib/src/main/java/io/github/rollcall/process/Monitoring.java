@@ -7,6 +7,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -68,9 +69,12 @@ public final class Monitoring implements AutoCloseable {
         tellSystemd("READY=1\nSTATUS=" + status);
     }
 
-    /** The daemon is about to end. */
-    public void stopping(String reason) {
+    /** Waits until the end is asked for, logs that and notifies systemd. @return why, such as {@code SIGTERM} */
+    public String awaitStop(Shutdown shutdown, Log log) {
+        String reason = shutdown.await();
+        log.info("stopping", "reason", reason);
         tellSystemd("STOPPING=1\nSTATUS=" + reason);
+        return reason;
     }
 
     @Override

@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Where a daemon shows what it does. Part of a command by {@code @Mixin}. */
 @Command(
@@ -13,6 +15,9 @@ import picocli.CommandLine.Option;
         footer = "Variables: NOTIFY_SOCKET and WATCHDOG_USEC, which systemd sets.")
 public final class MonitoringOptions extends OptionGroup {
     private static final Pattern HOST_PORT = Pattern.compile("(?:\\[([^\\]]+)\\]|([^:\\[\\]]*)):(\\d{1,5})");
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
 
     private InetSocketAddress address;
 
@@ -33,6 +38,6 @@ public final class MonitoringOptions extends OptionGroup {
 
     /** Monitoring as these options and systemd's variables ask for it; not started yet. */
     public Monitoring monitoring() {
-        return new Monitoring(spec().root().name(), address, environment());
+        return new Monitoring(command.root().name(), address, environment());
     }
 }

@@ -1,14 +1,9 @@
 package io.github.rollcall.tool;
 
 import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/** Options that several commands may have, part of each by {@code @Mixin}. Not thread-safe. */
+/** Options with the variables that are their defaults: a {@link Tool}'s own, or a group that commands have by {@code @Mixin}. Not thread-safe. */
 public abstract class OptionGroup {
-    @Spec(Spec.Target.MIXEE)
-    private CommandSpec spec;
 
     private Map<String, String> environment = System.getenv();
 
@@ -22,18 +17,13 @@ public abstract class OptionGroup {
         return environment;
     }
 
-    /** The command that these options are part of. */
-    protected final CommandSpec spec() {
-        return spec;
-    }
-
     /** A mistake in how the tool is called, to be thrown: 64. @param sentence names the option and what was expected */
-    protected final ParameterException usage(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
+    protected static RollcallException usage(String sentence) {
+        return new RollcallException(ExitCode.USAGE, sentence);
     }
 
-    /** @throws ParameterException with the sentence, as {@link #usage}, unless it is right */
-    protected final void check(boolean isRight, String sentence) {
+    /** @throws RollcallException with the sentence, as {@link #usage}, unless it is right */
+    protected static void check(boolean isRight, String sentence) {
         if (!isRight) {
             throw usage(sentence);
         }

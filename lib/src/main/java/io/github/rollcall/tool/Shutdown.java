@@ -137,9 +137,9 @@ public final class Shutdown {
     }
 
     /** Asks for the end because a part has failed. @param why a RuntimeException or an Error; the first counts */
-    public void fail(Throwable why, String reason) {
+    public void fail(Throwable why) {
         failure.compareAndSet(null, why);
-        request(reason);
+        request(why instanceof RollcallException ? "a service cannot be used" : "internal error");
     }
 
     /** Throws what the first part that failed has failed by, if one has. */

@@ -44,7 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "77:refused: credentials, IAM, etcd's auth",
             "78:configuration: no such load balancer, group, or what is there does not fit"
         })
-public abstract class Tool implements Callable<Integer> {
+public abstract class Tool extends OptionGroup implements Callable<Integer> {
     /** The label of a parameter that is a command line to run, and takes all that comes after it. */
     protected static final String COMMAND = "COMMAND";
 
@@ -60,7 +60,6 @@ public abstract class Tool implements Callable<Integer> {
     @Spec
     protected CommandSpec spec;
 
-    private Map<String, String> environment = Map.of();
     private Shutdown shutdown = Shutdown.byCode();
 
     /** Logs as a daemon does. */
@@ -131,7 +130,6 @@ public abstract class Tool implements Callable<Integer> {
         command.mixins().values().forEach(mixin -> give(mixin, environment, shutdown));
         command.subcommands().values().forEach(sub -> give(sub.getCommandSpec(), environment, shutdown));
         if (command.userObject() instanceof Tool tool) {
-            tool.environment = environment;
             tool.shutdown = shutdown;
             String build = build().replace("+", ", commit ");
             command.version(command.root().name() + " " + build + ", Java " + System.getProperty("java.version"));
@@ -139,16 +137,6 @@ public abstract class Tool implements Callable<Integer> {
         if (command.userObject() instanceof OptionGroup options) {
             options.readEnvironment(environment);
         }
-    }
-
-    /** A mistake on the command line, for the checks that picocli cannot make. @param sentence names the option */
-    protected ParameterException usage(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
-    }
-
-    /** The variables of the tool's environment. */
-    protected final Map<String, String> environment() {
-        return environment;
     }
 
     /** From now on signals ask for an orderly end, in place of ending the process. @return what to ask and to wait with */
@@ -188,7 +176,8 @@ public abstract class Tool implements Callable<Integer> {
 
     private static int misused(ParameterException e) {
         CommandSpec command = e.getCommandLine().getCommandSpec();
-        String message = e.getMessage();
+        // An option's setter may have refused its value.
+        String message = e.getCause() instanceof RollcallException refusal ? refusal.getMessage() : e.getMessage();
         // picocli names an option by its longest name only, which may not be the one that was typed.
         for (OptionSpec option : command.options()) {
             message =
@@ -208,9 +197,6 @@ public abstract class Tool implements Callable<Integer> {
 
     private static int failed(Exception e, CommandLine command) {
         Log log = Log.of(command.getCommandSpec().root().name());
-        if (e instanceof ParameterException mistake) {
-            return misused(mistake);
-        }
         if (!(e instanceof RollcallException failure)) {
             return internalError(log, e);
         }

@@ -109,10 +109,8 @@ class PackagesTest {
 
     @Test
     void theProcessIsEndedInToolAndProcessOnly() {
-        DescribedPredicate<JavaClass> elsewhere = DescribedPredicate.describe(
-                "outside tool and process",
-                // TrainingRun is a main method of its own.
-                c -> !isIn(c, "tool") && !isIn(c, "process") && !isIn(c, "install"));
+        DescribedPredicate<JavaClass> elsewhere =
+                DescribedPredicate.describe("outside tool and process", c -> !isIn(c, "tool") && !isIn(c, "process"));
         noClasses()
                 .that(elsewhere)
                 .should()

@@ -50,7 +50,7 @@ class IdentityTest {
     void whatIsNoAddressIsAMistakeInTheCall(String option) {
         assertThatThrownBy(() -> identity("--instance-id", "i-1", "--private-ip", option))
                 .isInstanceOf(CommandLine.ParameterException.class)
-                .hasMessage("--private-ip is '" + option + "': expected an IPv4 or IPv6 address");
+                .hasRootCauseMessage("--private-ip is '" + option + "': expected an IPv4 or IPv6 address");
     }
 
     @Test

@@ -247,37 +247,6 @@ class EtcdConnectionTest extends EtcdScene {
     }
 
     @Test
-    void whereNoThreadCanBeMadeForALaterTaskTheProcessIsTold() {
-        CompletableFuture<Throwable> told = new CompletableFuture<>();
-        OutOfMemoryError full = new OutOfMemoryError("for a test");
-        ThreadGroup group = new ThreadGroup("of a test") {
-            @Override
-            public void uncaughtException(Thread thread, Throwable thrown) {
-                told.complete(thrown);
-            }
-        };
-        // Java asks it for each thread that one with a value makes: the timer's is made here, and makes the worker's.
-        InheritableThreadLocal<String> limit = new InheritableThreadLocal<>() {
-            @Override
-            protected String childValue(String value) {
-                if (Thread.currentThread().getName().equals("etcd")) {
-                    throw full;
-                }
-                return value;
-            }
-        };
-        EtcdConnection etcd = client("--endpoints", "http://127.0.0.1:9");
-
-        new Thread(group, () -> {
-                    limit.set("one");
-                    etcd.after(Duration.ZERO, () -> {});
-                })
-                .start();
-
-        assertThat(told).succeedsWithin(Duration.ofSeconds(30)).isSameAs(full);
-    }
-
-    @Test
     void anErrorInACallOrOnItsWayIsThrown() {
         Error full = new OutOfMemoryError("for a test");
         // The other is what jetcd's connection gives where its own thread has failed.

@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.harness.ManualScheduler;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.loadbalancer.Member;
@@ -10,6 +11,7 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Map;

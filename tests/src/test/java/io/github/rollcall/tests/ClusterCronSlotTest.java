@@ -287,6 +287,15 @@ class ClusterCronSlotTest extends ClusterCronScene {
     }
 
     @Test
+    void aMistakeInEtcdsOptionsRunsNoJobWhateverOnErrorSays() throws IOException {
+        Run run = tool(first, "--endpoints=etcd.example.com:port", "--on-error", "run")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(timesRun()).isZero();
+    }
+
+    @Test
     void aMissingFileOfEtcdsIsAnErrorLikeAnyOther() throws IOException {
         String url = "--endpoints=https://127.0.0.1:1";
         String file = "--cacert=" + folder.resolve("ca.pem");

@@ -71,7 +71,7 @@ class ToolTest {
     private static void endInAThread(Throwable by) {
         Thread thread = new Thread(() -> {
             Shutdown failed = Shutdown.byCode();
-            failed.fail(by, "for a test");
+            failed.fail(by);
             failed.throwFailure();
         });
         thread.start();

@@ -1,8 +1,5 @@
-package io.github.rollcall.install;
+package io.github.rollcall.tool;
 
-import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.Shutdown;
-import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -11,7 +8,7 @@ import java.io.OutputStream;
  * has what all of them need. Only {@code install} uses it. Ends at once when its standard input does: with the process that
  * started it.
  */
-final class TrainingRun {
+public final class TrainingRun {
     private TrainingRun() {}
 
     /**

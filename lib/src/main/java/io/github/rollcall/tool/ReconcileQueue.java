@@ -1,4 +1,4 @@
-package io.github.rollcall.lbmanager;
+package io.github.rollcall.tool;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,14 +15,16 @@ import java.util.function.Function;
  * afterwards. A delay ends early when the same is added. Each lane has as many workers as {@code concurrency}, so that
  * what is slow in one lane holds up no other. Thread-safe.
  */
-final class ReconcileQueue<K> {
+public final class ReconcileQueue<K> {
     /** Threads and time as reconciliation needs them; in tests they are theirs. Thread-safe. */
-    interface Scheduler {
+    public interface Scheduler {
         /** An executor that runs so many tasks at once. */
         Executor atMost(int threads);
 
+        /** As {@link System#nanoTime()}. */
         long nanoTime();
 
+        /** Runs a task that is quick, later. */
         void after(Duration delay, Runnable task);
     }
 
@@ -37,7 +39,7 @@ final class ReconcileQueue<K> {
     private final Map<K, Object> delayed = new HashMap<>();
 
     /** @param work returns after which time the same is to be worked on again, zero for at once, empty for not */
-    ReconcileQueue(
+    public ReconcileQueue(
             int concurrency, Function<K, String> laneOf, Function<K, Optional<Duration>> work, Scheduler scheduler) {
         this.concurrency = concurrency;
         this.laneOf = laneOf;
@@ -46,7 +48,7 @@ final class ReconcileQueue<K> {
     }
 
     /** Something may have changed: it is worked on as soon as a worker is free. */
-    synchronized void add(K key) {
+    public synchronized void add(K key) {
         delayed.remove(key);
         if (added.put(key, true) == null) {
             enqueue(key);
@@ -54,11 +56,12 @@ final class ReconcileQueue<K> {
     }
 
     /** Whether nothing is queued or running; what is delayed does not count. */
-    synchronized boolean isIdle() {
+    public synchronized boolean isIdle() {
         return added.isEmpty();
     }
 
-    synchronized boolean isIdle(K key) {
+    /** The same of one. */
+    public synchronized boolean isIdle(K key) {
         return !added.containsKey(key);
     }
 

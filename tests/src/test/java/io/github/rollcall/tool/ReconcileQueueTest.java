@@ -1,7 +1,8 @@
-package io.github.rollcall.lbmanager;
+package io.github.rollcall.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

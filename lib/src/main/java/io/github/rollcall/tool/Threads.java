@@ -1,22 +1,21 @@
-package io.github.rollcall.lbmanager;
+package io.github.rollcall.tool;
 
-import io.github.rollcall.tool.DaemonThreads;
-import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The threads of one run, as many as there is work: none of them keeps the process alive, and none dies unnoticed. Thread-safe. */
-final class Threads implements ReconcileQueue.Scheduler {
-    private final Shutdown shutdown;
+public final class Threads implements ReconcileQueue.Scheduler {
+    private final Consumer<Throwable> died;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads("timer"));
 
-    /** @param shutdown of the run, which fails when a task has ended by an exception or an Error */
-    Threads(Shutdown shutdown) {
-        this.shutdown = shutdown;
+    /** @param died learns the exception or Error that a task has ended by, on its thread, as {@link Shutdown#fail} */
+    public Threads(Consumer<Throwable> died) {
+        this.died = died;
         timer.setKeepAliveTime(5, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
     }
@@ -41,18 +40,18 @@ final class Threads implements ReconcileQueue.Scheduler {
     }
 
     /** Begins something that goes on, and is not interrupted at the end. */
-    Thread start(String name, Runnable task) {
+    public Thread start(String name, Runnable task) {
         Thread thread = new DaemonThreads(name).newThread(() -> watched(task));
         thread.start();
         return thread;
     }
 
-    /** Runs a task on this thread; what it dies by ends the run in order. */
-    void watched(Runnable task) {
+    /** Runs a task on this thread. */
+    public void watched(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            shutdown.fail(e, "internal error");
+            died.accept(e);
         }
     }
 }

@@ -1,5 +1,6 @@
-package io.github.rollcall.lbmanager;
+package io.github.rollcall.harness;
 
+import io.github.rollcall.tool.ReconcileQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /** Time and threads of a test: nothing happens until the test says so. */
-final class ManualScheduler implements ReconcileQueue.Scheduler {
+public final class ManualScheduler implements ReconcileQueue.Scheduler {
     private record Alarm(long due, long order, Runnable task) {}
 
     private final Queue<Alarm> alarms =
@@ -38,29 +39,29 @@ final class ManualScheduler implements ReconcileQueue.Scheduler {
     }
 
     /** How many threads each executor was asked for with; all are this one. */
-    List<Integer> executors() {
+    public List<Integer> executors() {
         return executors;
     }
 
     /** How many workers have been asked for and not run. */
-    int waiting() {
+    public int waiting() {
         return tasks.size();
     }
 
     /** Runs one worker to its end. */
-    void runOne() {
+    public void runOne() {
         tasks.remove().run();
     }
 
     /** Runs what is to be run now, and what comes of it. */
-    void runAll() {
+    public void runAll() {
         while (!tasks.isEmpty()) {
             runOne();
         }
     }
 
     /** Time passes: what is due is run at its time. */
-    void pass(Duration time) {
+    public void pass(Duration time) {
         long until = time.toNanos() + now - Long.MAX_VALUE;
         runAll();
         while (!alarms.isEmpty() && alarms.peek().due <= until) {
