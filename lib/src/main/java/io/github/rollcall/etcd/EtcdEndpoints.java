@@ -227,7 +227,8 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
         String words = sent ? EtcdErrors.words(status) : EtcdErrors.wordsOfUnsent(status);
         boolean isUnable = EtcdErrors.isUnable(words);
         Status.Code code = status.getCode();
-        if (isUnable || code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
+        boolean isLate = code == Status.Code.DEADLINE_EXCEEDED || EtcdErrors.isLate(status);
+        if (isUnable || isLate || code == Status.Code.UNAVAILABLE) {
             // A slow one, as where TLS takes long to begin, is kept, unless the next call has another address to try.
             boolean isLeft =
                     code == Status.Code.UNAVAILABLE && !EtcdErrors.isEtcds(words) || addresses.getOrDefault(url, 1) > 1;

@@ -146,13 +146,13 @@ final class EtcdErrors {
         Status status = jetcds == null
                 ? Status.fromThrowable(problem)
                 : Status.Code.valueOf(jetcds.getErrorCode().name()).toStatus().withDescription(jetcds.getMessage());
-        String words = Objects.toString(status.getDescription(), "");
-        // etcd knows the call's deadline, and may be the first to say that it is over; gRPC's pings may find out before
-        // both.
-        boolean isLate = find(problem, TimeoutException.class) != null
-                || words.equals("context deadline exceeded")
-                || words.contains("Keepalive failed");
-        return isLate ? Status.DEADLINE_EXCEEDED : status;
+        return find(problem, TimeoutException.class) != null || isLate(status) ? Status.DEADLINE_EXCEEDED : status;
+    }
+
+    /** Whether a call's time was over: etcd knows its deadline, and may be the first to say so; gRPC's pings may find out before both. */
+    static boolean isLate(Status status) {
+        return Objects.toString(status.getDescription(), "")
+                .matches("context deadline exceeded|(?s).*Keepalive failed.*");
     }
 
     /** The first of a kind among a failure and its causes, or null. */

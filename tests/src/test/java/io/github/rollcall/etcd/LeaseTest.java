@@ -9,6 +9,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tool.RollcallException;
+import io.grpc.Status;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -74,6 +75,18 @@ class LeaseTest extends EtcdScene {
         assertThat(catchThrowableOfType(RollcallException.class, lease::renew)).isNotNull();
 
         lease.renew();
+    }
+
+    @Test
+    void aMemberThatItselfReportsToBeLateIsLeftToo() {
+        EtcdProxy slow = closed(EtcdProxy.before(server))
+                .refuse("lease/keepalive", Status.Code.UNKNOWN, "context deadline exceeded");
+        Lease lease = Lease.grant(connect(slow.url(), server.url()), Duration.ofMinutes(1));
+        assertThat(catchThrowableOfType(RollcallException.class, lease::renew)).hasMessageContaining("did not answer");
+
+        lease.renew();
+
+        assertThat(slow.done("lease/keepalive")).isZero();
     }
 
     private LeaderElection candidate(String who) {
