@@ -94,9 +94,11 @@ class ClusterCronBench {
         if (isThere("aws")) {
             map.put("alb by ARN: aws | sort | head", ToolRunner.command("sh", "-c", AWS_ELBV2, "sh", arn, id));
         }
-        map.put(
-                "slot: installed clustercron --slot 1h elb true",
-                java.args("--instance-id", id, "--slot", "1h", "--job", job, "elb", web, "true"));
+        // A job of its own for each, or only the first would have the slot.
+        ToolRunner.ways("clustercron")
+                .forEach((name, tool) -> map.put(
+                        "slot: " + name,
+                        tool.args("--instance-id", id, "--slot", "1h", "--job", job + name, "elb", web, "true")));
         map.put(
                 "slot: installed clustercron -c --slot 1h elb true",
                 java.args("-c", "--instance-id", id, "--slot", "1h", "--job", job + "c", "elb", web, "true"));

@@ -23,8 +23,8 @@ final class CannedAnswers implements AutoCloseable {
         server.start();
     }
 
-    String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+    int port() {
+        return server.getAddress().getPort();
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -37,6 +37,7 @@ final class CannedAnswers implements AutoCloseable {
                             .formatted(action, answers.getProperty(action, "<" + action + "Result/>"));
             byte[] body = answer.getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", form.isEmpty() ? "application/json" : "text/xml");
+            exchange.getResponseHeaders().set("X-Etcd-Cluster-Id", "1");
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
         }

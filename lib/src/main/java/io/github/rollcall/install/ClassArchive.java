@@ -32,8 +32,10 @@ record ClassArchive(String tool, Path folder) {
     private static final List<Integer> EXPECTED = List.of(ExitCode.OK, ExitCode.UNAVAILABLE, ExitCode.TEMPORARY);
     /** Discard, at which nothing listens. */
     private static final String NOTHING = "127.0.0.1:9";
-    /** In command lines, with the word that becomes the URL of {@link CannedAnswers}. */
-    private static final String AWS = " --endpoint-url ANSWERS";
+    /** Where {@link CannedAnswers} are; the word becomes their port, also in command lines. */
+    private static final String ANSWERS = "http://127.0.0.1:PORT";
+
+    private static final String AWS = " --endpoint-url " + ANSWERS;
 
     /**
      * Records a training run and makes the archive of it. Where that fails, a full disk, for example, a warning is logged: without
@@ -104,7 +106,7 @@ record ClassArchive(String tool, Path folder) {
 
     /**
      * Takes the tool through some of its work, by {@link TrainingRun}, and ends a daemon once it is ready, or waits for etcd.
-     * It sees nothing but {@link CannedAnswers}: neither etcd nor Docker answers.
+     * It sees nothing but {@link CannedAnswers}. Neither etcd nor Docker answers.
      *
      * @throws IOException when it does something that was not expected
      */
@@ -113,14 +115,15 @@ record ClassArchive(String tool, Path folder) {
         String last = "nothing";
         try (CannedAnswers answers = new CannedAnswers()) {
             List<String> line = command.line(TrainingRun.class.getName(), command.mainClass());
-            runs.forEach(run -> line.add(run.replace("ANSWERS", answers.url())));
+            String port = String.valueOf(answers.port());
+            runs.forEach(run -> line.add(run.replace("PORT", port)));
             ProcessBuilder builder =
                     new ProcessBuilder(line).directory(scratch.toFile()).redirectErrorStream(true);
             Map<String, String> environment = builder.environment();
             environment.keySet().retainAll(List.of("PATH"));
             environment.put("HOME", scratch.toString());
             environment.put("LC_CTYPE", "C.UTF-8");
-            environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", answers.url());
+            environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", ANSWERS.replace("PORT", port));
             environment.put("ETCDCTL_ENDPOINTS", "http://" + NOTHING);
             environment.put("NOTIFY_SOCKET", scratch + "/no-socket");
             environment.put("JDK_AOT_VM_OPTIONS", String.join(" ", MAKING));
@@ -159,8 +162,9 @@ record ClassArchive(String tool, Path folder) {
             case "lbmanager" -> List.of("run" + AWS + http);
             case "etcd-aws-cluster" ->
                 List.of(
-                        "--client --asg group --wait 1s" + AWS,
-                        // The group is asked for, as on a node, whose own etcd answers on the default ports.
+                        // Ports that take connections, or nothing of jetcd would be loaded.
+                        "--client --asg group --wait 0 --client-port 9 --peer-port PORT --endpoints " + ANSWERS + AWS,
+                        // The group is asked for, as on a node.
                         "--data-dir no-data --wait 1s --client-port 9 --peer-port 10" + AWS);
             case "etcd-presence" -> List.of("--all --docker-host tcp://" + NOTHING + http);
             default -> List.of("--version");

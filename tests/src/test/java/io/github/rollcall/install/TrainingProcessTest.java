@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.ToolRunner;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.StandardSocketOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,12 +23,13 @@ public class TrainingProcessTest {
     void aToolDoesWhatItIsTrainedForWithTheModulesOfABundle(String tool, @TempDir Path folder) throws Exception {
         JavaCommand command = ToolSource.of(ToolRunner.built().toString()).build(tool);
         ClassArchive archive = new ClassArchive(tool, folder);
-        try (ServerSocket etcd = new ServerSocket()) {
-            // As on a node whose etcd runs; for each of these at the same time.
-            etcd.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-            etcd.bind(new InetSocketAddress("127.0.0.2", 2379));
-            archive.practise(command.with(MODULES), archive.usualRuns());
-        }
+        Path loaded = folder.resolve("loaded");
+
+        archive.practise(command.with(MODULES, "-Xlog:class+load:file=" + loaded), archive.usualRuns());
+
+        assertThat(Files.readString(loaded).contains("io.grpc.netty.NettyClientHandler "))
+                .as("whether the archive would have what a connection to etcd takes")
+                .isTrue();
     }
 
     @Test
