@@ -31,7 +31,7 @@ final class ContainerWatcher {
     private static final Duration LONGEST_STOP = Duration.ofMinutes(5);
 
     /** How long Docker may list a container that has died. If it still does so then, its start was missed. */
-    private static final Duration LISTED_DEAD = Duration.ofSeconds(2);
+    private static final Duration LISTED_DEAD = Duration.ofSeconds(10);
 
     private final DockerContainers docker;
     private final PresenceOptions options;
@@ -96,6 +96,7 @@ final class ContainerWatcher {
             if (stream.hasEnded()) {
                 // A start may have been missed since.
                 stopping.clear();
+                died.clear();
             }
             closeStream();
         }

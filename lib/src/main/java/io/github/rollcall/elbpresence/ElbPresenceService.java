@@ -198,16 +198,18 @@ public final class ElbPresenceService {
         }
     }
 
-    /** Ends it by the signal that came, or by TERM. @return its own code, unless it ended well and leaving did not */
+    /** Ends it by the signal that came, or by TERM. @return its own code, unless it ended well, or by that signal, and leaving did not */
     private int endCommand(int left) {
         // A HUP that asked for the end would only have a server read its configuration again.
-        if (!child.signal(shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM"))) {
+        String signal = shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM");
+        if (!child.signal(signal)) {
             // It may have been a keystroke, which the terminal has sent to the command too, or a kill of this process.
             child.endsWithin(TIME_TO_END);
             child.signal("TERM");
         }
         int code = child.ended().join();
-        return code == ExitCode.OK || haveFailedPermanently() ? left : code;
+        boolean hasEndedWell = code == ExitCode.OK || code == Shutdown.codeOf(signal);
+        return hasEndedWell && left != ExitCode.OK || haveFailedPermanently() ? left : code;
     }
 
     /** @return whether the end was asked for */

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How long elb-presence waits for what, null where it does not. Part of its command by {@code @Mixin}. */
+/** How long elb-presence waits for what. Part of its command by {@code @Mixin}. */
 @Command(optionListHeading = "Time:%n")
 public final class TimingOptions extends OptionGroup {
     /** For intervals. */

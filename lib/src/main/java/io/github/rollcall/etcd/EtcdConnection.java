@@ -33,6 +33,9 @@ import java.util.function.Function;
  * mistake. A request that may have been done is not sent a second time: the caller decides that. Thread-safe.
  */
 public final class EtcdConnection implements AutoCloseable {
+    /** For how many leases etcd is asked at once: where it is silent, as many calls wait for it. */
+    private static final int LEASE_WORKERS = 16;
+
     private final Duration timeout;
     private final EtcdEndpoints endpoints;
     private final Client client;
@@ -42,9 +45,9 @@ public final class EtcdConnection implements AutoCloseable {
     private final OutageLog unwritable = new OutageLog(Log.of("etcd"));
     private volatile boolean closed;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
-    /** Where etcd is silent, 16 wait for it at once. An Error is its thread's, and ends the process. */
+    /** Keys that have work to do, all in one lane. An Error is its thread's, and ends the process. */
     final ReconcileQueue<LeasedKeys> leases = new ReconcileQueue<>(
-            16,
+            LEASE_WORKERS,
             keys -> "",
             keys -> closed ? Optional.empty() : keys.reconcile(),
             new Threads(EtcdConnection::uncaught));

@@ -229,6 +229,8 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
         Status.Code code = status.getCode();
         boolean isLate = code == Status.Code.DEADLINE_EXCEEDED || EtcdErrors.isLate(status);
         if (isUnable || isLate || code == Status.Code.UNAVAILABLE) {
+            // First, or another call would connect to the same address again.
+            turns.compareAndSet(turn, turn + 1);
             // A slow one, as where TLS takes long to begin, is kept, unless the next call has another address to try.
             boolean isLeft =
                     code == Status.Code.UNAVAILABLE && !EtcdErrors.isEtcds(words) || addresses.getOrDefault(url, 1) > 1;
@@ -236,7 +238,6 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
                 // What goes on may end.
                 connection.shutdown();
             }
-            turns.compareAndSet(turn, turn + 1);
             if (urls.size() > 1 && !closed && (isUnable || !sent) && leftOut.add(url)) {
                 Log.of("etcd").warn("endpoint " + url + " is left out for now: " + words);
             }

@@ -129,11 +129,8 @@ public final class LeaderElection {
         revoke();
     }
 
-    /** One attempt. One that is under way when this copy resigns is waited for, or it would win after that. */
-    private synchronized void campaign() {
-        if (over) {
-            return;
-        }
+    /** One attempt. */
+    private void campaign() {
         // That of an election before would count with the new lease.
         revision = 0;
         // Where that has failed before, the key may be our own.
@@ -141,6 +138,14 @@ public final class LeaderElection {
         Optional<EtcdEntry> another = etcd.get(key);
         if (another.isPresent()) {
             leader = another.get().value();
+        } else {
+            claim();
+        }
+    }
+
+    /** One that is under way when this copy resigns is waited for, or it would win after that. */
+    private synchronized void claim() {
+        if (over) {
             return;
         }
         Lease ours = Lease.grant(etcd, ttl);

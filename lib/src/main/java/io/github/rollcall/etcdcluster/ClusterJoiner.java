@@ -48,7 +48,7 @@ final class ClusterJoiner implements AutoCloseable {
     private String followed;
     /** The same, as of the last observation that decided for a new cluster, or null. */
     private String agreed;
-    /** What was known when this node, listed by then, began to wait for others that start for the first time, too; null before. */
+    /** What was known when this node, listed by then, began to wait, above all for others that start for the first time, too; null before. */
     private ClusterView inLine;
     /** Until when these go before. */
     private long lastInLine;
@@ -142,12 +142,13 @@ final class ClusterJoiner implements AutoCloseable {
         };
     }
 
-    /** An add whose answer is late may yet be done: as this node's vote is missing then, it looks again, whatever is left of {@code --wait}. */
+    /** An add whose answer is lost may have been done. This node's vote is missing then: it goes on, whatever is left of {@code --wait}. */
     EtcdEnvironment join(ClusterView view, Decision decision) {
         try {
             return existing(view, change(view, decision));
         } catch (RollcallException f) {
-            if (!f.isTransient() || inLine != null) {
+            EtcdMembership now = f.isTransient() ? observer.probed(view, null).knownMembers() : null;
+            if (now == null || view.ownMember(now) == null) {
                 throw f;
             }
             inLine = view;
@@ -285,7 +286,10 @@ final class ClusterJoiner implements AutoCloseable {
         };
     }
 
-    /** The add's own response, unless the list has changed right after it: two adds may be agreed on together, and etcd compares the whole list. */
+    /**
+     * The list is read again shortly after an add: two adds may be agreed on together, and etcd compares the whole list. Otherwise it
+     * is the same as the add's own response, which also serves where etcd answers no more.
+     */
     private EtcdMembership withSimultaneousAdds(EtcdMembership response, EtcdCluster cluster) {
         shutdown.sleepUnlessStopped(SHORTLY);
         try {

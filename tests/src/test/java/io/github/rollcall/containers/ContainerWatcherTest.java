@@ -160,7 +160,22 @@ class ContainerWatcherTest extends EtcdPresenceScene {
         docker().docker("kill", web);
 
         await().until(() -> states.contains(Map.of()));
+        ahead = Duration.ofMinutes(1);
         await("as after a start that was missed").until(() -> last().equals(Map.of(web, "running")));
+    }
+
+    @Test
+    void aDeathIsForgottenWhereAStartMayHaveBeenMissed() {
+        DockerProxy proxy = closed(DockerProxy.before(docker()));
+        proxy.answerLists(listed(container(web), "healthy"));
+        watching(proxy.host(), Duration.ofHours(1));
+        await().until(() -> states.contains(Map.of(web, "running")));
+        docker().docker("kill", web);
+        await().until(() -> states.contains(Map.of()));
+
+        proxy.cut();
+
+        await().until(() -> last().equals(Map.of(web, "running")));
     }
 
     /** As where systemd keeps Docker's socket open while Docker is restarted. */

@@ -11,12 +11,15 @@ import io.github.rollcall.etcdcluster.Decision.Verdict;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
+import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Changes of a real cluster's members, by what was observed some time before: this process may have been paused since. */
@@ -86,17 +89,37 @@ class MemberChangesTest extends ClusterScene {
         }
     }
 
-    /** It may yet be done, and this node's vote is missing then. */
+    /** Its vote would be missing. */
     @Test
-    void afterAnAddWithoutAnAnswerItLooksAgain() {
+    void aNodeGoesOnAfterAFailedAddOnlyIfItIsListed() {
+        options(
+                "--data-dir",
+                "data",
+                "--learner",
+                "--peer-timeout",
+                "5s",
+                "--peer-port",
+                "" + Servers.freePort(),
+                "--client-port",
+                "" + Servers.freePort());
         Decision add = Decision.change(Verdict.JOIN, null, "");
         try (EtcdServer etcd = EtcdServer.start();
-                ClusterJoiner joiner = new ClusterJoiner(Mode.START, null, new EtcdOptions(), Shutdown.byCode())) {
-            serves(etcd, started(3, C));
-            etcd.kill();
+                EtcdProxy proxy =
+                        EtcdProxy.before(etcd).loseRequest("cluster/memberadd").loseAnswer("cluster/memberadd");
+                Prober prober = options.prober(new EtcdOptions())) {
+            ScalingGroupReader noAws = new ScalingGroupReader(null, null, "etcd", null, System::nanoTime);
+            ClusterObserver observer =
+                    new ClusterObserver(options, List.of(proxy.url()), null, noAws, prober, true, new DecisionLog(A));
+            ScalingGroup none = new ScalingGroup("etcd", 0, List.of(), Set.of());
+            ClusterView view = observer.probed(new ClusterView(A, "127.0.0.9", data, none, options, List.of()), null);
+            ClusterJoiner joiner = new ClusterJoiner(Mode.START, observer, new EtcdOptions(), Shutdown.byCode());
+            ClusterView byProxy = new ClusterView(
+                    A, view.address(), data, none, options, view.probes().subList(0, 1));
 
-            assertThat(joiner.join(view(A), add)).isNull();
-            assertThatThrownBy(() -> joiner.join(view(A), add)).hasMessageContaining("cannot be reached");
+            assertThatThrownBy(() -> joiner.join(byProxy, add)).hasMessageContaining("broken off");
+            assertThat(joiner.join(byProxy, add))
+                    .as("another observation follows")
+                    .isNull();
         }
     }
 

@@ -56,6 +56,16 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
         assertThat(moto.members(web)).isEmpty();
     }
 
+    /** The shipped unit takes 143 for a clean stop. */
+    @Test
+    void aCommandThatEndsByOurSignalHidesNoFailedStop() {
+        Run run = startedProcess("--elb", moto.classic(), "--stop-timeout", "1s", "--", "sleep", "1000")
+                .says("ready");
+        aws.throttle("DeregisterInstancesFromLoadBalancer", ALWAYS);
+
+        assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(75);
+    }
+
     @Test
     void aPauseOfTheProcessIsNoFailure() {
         String web = moto.classic();
