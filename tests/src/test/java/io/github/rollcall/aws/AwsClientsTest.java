@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,9 +34,10 @@ import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 import software.amazon.awssdk.services.route53.Route53Client;
 
 /**
- * Clients of AWS: what counts as an answer, where calls go, and what is checked before any call. One test at a time, because some
- * set properties of the JVM.
+ * Clients of AWS: what counts as an answer, where calls go, and what is checked before any call. One test at a time.
  */
+@Isolated(
+        "some set properties of the JVM, such as a token that cannot be sent, which every tool in this process would take")
 @Execution(ExecutionMode.SAME_THREAD)
 class AwsClientsTest {
     private static final String READ = "DescribeLoadBalancers";

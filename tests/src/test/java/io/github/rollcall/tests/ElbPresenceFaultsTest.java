@@ -158,7 +158,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         String web = moto.classic();
         aws.cut(ANY, ALWAYS);
         Run run = started("--elb", web, "-v", "--aws-retries", "0").says("still failing");
-        assertThat(run.count("AWS cannot be reached")).isGreaterThan(1);
+        assertThat(run.count("AWS cannot be reached")).as("%s", run).isGreaterThan(1);
         assertThat(run.count("retrying")).isOne();
         assertThat(run.isAlive()).isTrue();
 
