@@ -21,8 +21,7 @@ final class Launcher {
         String options = Stream.concat(Stream.of("-Xlog:disable", "-Drollcall.exact=true"), command.options().stream())
                 .map(option -> below(lib, option))
                 .collect(Collectors.joining(" "));
-        // The JVM ends with 1 where a jar is missing or it is too old, which means something else of some tools: so
-        // both are looked for.
+        // Jars and version are checked: the JVM would end with 1, which means something else of some tools.
         String script =
                 """
                 #!/bin/sh
