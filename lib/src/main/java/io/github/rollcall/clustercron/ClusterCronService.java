@@ -77,7 +77,10 @@ public final class ClusterCronService {
         command = new CommandRunner(options.command(), options.output, options.timeout, latestStart, shutdown);
     }
 
-    /** Runs the command if it is this node's turn; logs errors. @return its exit code, or 0, 1 or the error's @throws RollcallException usage or malformed */
+    /**
+     * Runs the command if it is this node's turn; logs errors. @return its exit code, or 0, 1 or the error's
+     * @throws RollcallException for a mistake in the options or in clustercron.ini
+     */
     public int run() {
         try {
             elect(PATIENCE);
@@ -112,8 +115,7 @@ public final class ClusterCronService {
             return command.stopped();
         }
         if (e.exit() == ExitCode.USAGE || e.exit() == ExitCode.DATA) {
-            // A mistake in the options or in clustercron.ini is no missing answer: each node would run the job, or
-            // none.
+            // A mistake in options or clustercron.ini is no missing answer: each node would run the job, or none.
             throw e;
         }
         log.trace(e);

@@ -151,8 +151,8 @@ final class EtcdErrors {
 
     /** Whether a call's time was over: etcd knows its deadline, and may be the first to say so; gRPC's pings may find out before both. */
     static boolean isLate(Status status) {
-        return Objects.toString(status.getDescription(), "")
-                .matches("context deadline exceeded|(?s).*Keepalive failed.*");
+        String words = Objects.toString(status.getDescription(), "");
+        return words.equals("context deadline exceeded") || words.contains("Keepalive failed");
     }
 
     /** The first of a kind among a failure and its causes, or null. */

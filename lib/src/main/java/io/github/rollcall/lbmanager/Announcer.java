@@ -130,8 +130,11 @@ public final class Announcer implements Monitored {
 
     @Override
     public String notReadyBecause() {
-        if (isDeleted || shutdown.isRequested()) {
-            return isDeleted ? DELETED : "stopping";
+        if (isDeleted) {
+            return DELETED;
+        }
+        if (shutdown.isRequested()) {
+            return "stopping";
         }
         return ready ? lease.notInSyncBecause() : "not in service yet";
     }

@@ -150,30 +150,29 @@ class ContainerWatcherTest extends EtcdPresenceScene {
         await().until(() -> last().equals(Map.of(web, "running")));
     }
 
-    @Test
-    void aContainerThatDiesIsGoneBeforeDockersListShowsIt() {
+    /** Returns once a container that was killed is not seen any more. @return what still lists it as running */
+    private DockerProxy afterADeathThatIsNotListed() {
         DockerProxy proxy = closed(DockerProxy.before(docker()));
         proxy.answerLists(listed(container(web), "healthy"));
         watching(proxy.host(), Duration.ofHours(1));
         await().until(() -> states.contains(Map.of(web, "running")));
-
         docker().docker("kill", web);
-
         await().until(() -> states.contains(Map.of()));
+        return proxy;
+    }
+
+    @Test
+    void aContainerThatDiesIsGoneBeforeDockersListShowsIt() {
+        afterADeathThatIsNotListed();
+
         ahead = Duration.ofMinutes(1);
+
         await("as after a start that was missed").until(() -> last().equals(Map.of(web, "running")));
     }
 
     @Test
     void aDeathIsForgottenWhereAStartMayHaveBeenMissed() {
-        DockerProxy proxy = closed(DockerProxy.before(docker()));
-        proxy.answerLists(listed(container(web), "healthy"));
-        watching(proxy.host(), Duration.ofHours(1));
-        await().until(() -> states.contains(Map.of(web, "running")));
-        docker().docker("kill", web);
-        await().until(() -> states.contains(Map.of()));
-
-        proxy.cut();
+        afterADeathThatIsNotListed().cut();
 
         await().until(() -> last().equals(Map.of(web, "running")));
     }

@@ -215,4 +215,12 @@ class RestartRulesTest extends ClusterScene {
 
         decides(Verdict.RESTART);
     }
+
+    /** As by ETCD_WAL_DIR= in a unit's file: the log would be looked for in the working directory, and the data taken for lost. */
+    @Test
+    void anEmptyWalDirIsTheUsualPlace() {
+        options("--wal-dir", "");
+
+        assertThat(options.walDir()).isNull();
+    }
 }
