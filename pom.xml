@@ -12,7 +12,7 @@
 
   <groupId>io.github.rollcall</groupId>
   <artifactId>rollcall-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Rollcall parent</name>
   <description>Small tools that keep the roll of an EC2 fleet.</description>

@@ -2,8 +2,8 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx96m
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
-//DEPS io.github.rollcall:rollcall-parent:0.2.0@pom
-//DEPS io.github.rollcall:rollcall:0.2.0
+//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
+//DEPS io.github.rollcall:rollcall:0.3.0
 //DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:elasticloadbalancing

@@ -4,8 +4,8 @@
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
-//DEPS io.github.rollcall:rollcall-parent:0.2.0@pom
-//DEPS io.github.rollcall:rollcall:0.2.0
+//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
+//DEPS io.github.rollcall:rollcall:0.3.0
 //DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:sts

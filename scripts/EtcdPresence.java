@@ -7,8 +7,8 @@
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=30000
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
-//DEPS io.github.rollcall:rollcall-parent:0.2.0@pom
-//DEPS io.github.rollcall:rollcall:0.2.0
+//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
+//DEPS io.github.rollcall:rollcall:0.3.0
 //DEPS io.etcd:jetcd-core
 //DEPS com.github.docker-java:docker-java-core
 //DEPS com.github.docker-java:docker-java-transport-zerodep

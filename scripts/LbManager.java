@@ -5,8 +5,8 @@
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
-//DEPS io.github.rollcall:rollcall-parent:0.2.0@pom
-//DEPS io.github.rollcall:rollcall:0.2.0
+//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
+//DEPS io.github.rollcall:rollcall:0.3.0
 //DEPS software.amazon.awssdk:elasticloadbalancing
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:route53
