@@ -55,7 +55,8 @@
     <docker-java.version>3.7.1</docker-java.version>
     <jetcd.version>0.8.7</jetcd.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.15.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <jackson.version>2.22.3</jackson.version>
   </properties>
 
   <dependencyManagement>
@@ -171,6 +172,25 @@
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>sts</artifactId>
+        <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
         <version>${awssdk.version}</version>
         <exclusions>
           <exclusion>
@@ -317,16 +337,25 @@
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
       </dependency>
-      <!-- gRPC asks for older ones than the rest of netty is. -->
+      <!-- jetcd, gRPC and docker-java request releases of netty and Jackson that have security advisories. -->
       <dependency>
         <groupId>io.netty</groupId>
-        <artifactId>netty-codec-http2</artifactId>
+        <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-transport-native-unix-common</artifactId>
-        <version>${netty.version}</version>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>1.0.1</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -36,6 +36,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
     <!-- A script that uses these names them itself, so that no tool downloads another tool's. -->
     <dependency>
       <groupId>org.ow2.asm</groupId>
@@ -80,6 +84,16 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>route53</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
