@@ -27,7 +27,9 @@ class PackagesTest {
             "ec2", List.of("tool"),
             "aws", List.of("ec2", "tool"),
             "loadbalancer", List.of("aws", "ec2", "tool"),
-            "etcd", List.of("tool"));
+            "etcd", List.of("tool"),
+            "lifecycle", List.of("aws", "ec2", "process", "tool"),
+            "membership", List.of("etcd", "loadbalancer", "aws", "ec2", "tool"));
 
     private static final List<String> TOOLS =
             List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers", "install");
@@ -61,6 +63,7 @@ class PackagesTest {
                 .resideInAPackage(ROOT + name + "..")
                 .should()
                 .dependOnClassesThat(ours(c -> allowed.stream().noneMatch(other -> isIn(c, other))))
+                .allowEmptyShould(true)
                 .check(LIBRARY);
     }
 
@@ -79,7 +82,7 @@ class PackagesTest {
 
     @Test
     void typesOfAwsStayWhereTheyAreTranslated() {
-        only("software.amazon.awssdk..", "aws", "ec2", "loadbalancer", "lbmanager.api", "etcdcluster");
+        only("software.amazon.awssdk..", "aws", "ec2", "loadbalancer", "lifecycle", "lbmanager.api", "etcdcluster");
     }
 
     @Test

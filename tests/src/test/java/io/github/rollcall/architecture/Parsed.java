@@ -1,7 +1,6 @@
 package io.github.rollcall.architecture;
 
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.Tree;
 import com.sun.source.util.DocTrees;
 import com.sun.source.util.JavacTask;
 import io.github.rollcall.harness.ToolRunner;
@@ -41,12 +40,5 @@ record Parsed(CompilationUnitTree unit, DocTrees trees) {
                     .sorted()
                     .toList();
         }
-    }
-
-    /** How many lines a piece of it has after its first. */
-    int lines(Tree piece) {
-        long start = trees.getSourcePositions().getStartPosition(unit, piece);
-        long end = trees.getSourcePositions().getEndPosition(unit, piece);
-        return (int) (unit.getLineMap().getLineNumber(end) - unit.getLineMap().getLineNumber(start));
     }
 }
