@@ -1,6 +1,7 @@
 package io.github.rollcall.process;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -34,6 +35,24 @@ public record Status(String role, List<Notice> notices, List<Subject> subjects, 
      * @param health in words, or empty @param why the reason that the service gives, or empty
      */
     public record Member(String name, boolean wanted, Boolean present, Level level, String health, String why) {}
+
+    /**
+     * One item of the summary line at the top of the status page, such as "Last sync: 2026-01-01 12:00:05 UTC".
+     *
+     * @param name the label, without a colon
+     * @param value the value as text
+     */
+    public record Fact(String name, String value) {
+        /** Returns an item whose value is a point in time, shown in UTC and to the second. */
+        public static Fact of(String name, Instant time) {
+            return new Fact(name, text(time));
+        }
+    }
+
+    /** Formats a point in time as the status page shows it. */
+    static String text(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString().replace('T', ' ').replace("Z", " UTC");
+    }
 
     /** A change that was tried. @param what such as {@code registered i-1} @param outcome {@code done}, or why not */
     public record Change(Instant time, String subject, String what, String outcome) {}

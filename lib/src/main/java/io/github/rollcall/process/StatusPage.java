@@ -27,6 +27,11 @@ final class StatusPage {
 
     /** The whole page. @param nonce as in {@link #contentSecurityPolicy} */
     String page(String tool, Status status, String nonce) {
+        return page(tool, status, List.of(), nonce);
+    }
+
+    /** Renders the whole page, with a summary line unless the summary is empty. */
+    String page(String tool, Status status, List<Status.Fact> summary, String nonce) {
         String template =
                 """
                 <!doctype html>
@@ -53,27 +58,38 @@ final class StatusPage {
                 </body>
                 </html>
                 """;
-        Html content = new Html(content(status));
+        Html content = new Html(content(status, summary));
         return html(template, tool, nonce, style, tool, content, nonce, script).text;
     }
 
     /** What changes of the page. */
     String content(Status status) {
+        return content(status, List.of());
+    }
+
+    /** Renders the part of the page that is replaced when the status changes. */
+    String content(Status status, List<Status.Fact> summary) {
         Html state = status.subjects().isEmpty()
-                ? html("<p>There is nothing to keep yet.</p>\n")
+                ? html("<p>Nothing is managed yet.</p>\n")
                 : all(status.subjects(), StatusPage::subject);
         Html changes = status.changes().isEmpty()
-                ? html("<p>None since this copy was started.</p>\n")
-                : table(all(status.changes(), StatusPage::change), "Time", "Of", "What", "Outcome");
+                ? html("<p>No changes since this process started.</p>\n")
+                : table("changes", all(status.changes(), StatusPage::change), "Time", "Resource", "Change", "Result");
         String template =
                 """
                 <p class="soft">version %s%s; as of %s</p>
-                %s<h2>State</h2>
-                %s<h2>Last changes</h2>
+                %s%s<h2>State</h2>
+                %s<h2>Recent changes</h2>
                 %s""";
         String role = status.role().isEmpty() ? "" : "; this copy " + status.role();
         Html notices = all(status.notices(), StatusPage::notice);
-        return html(template, Tool.version(), role, Instant.now(), notices, state, changes).text;
+        Html facts =
+                summary.isEmpty() ? NOTHING : html("<dl class=\"summary\">%s</dl>\n", all(summary, StatusPage::fact));
+        return html(template, Tool.version(), role, Instant.now(), facts, notices, state, changes).text;
+    }
+
+    private static Html fact(Status.Fact fact) {
+        return html("<div><dt>%s:</dt> <dd>%s</dd></div> ", fact.name(), fact.value());
     }
 
     private static Html notice(Status.Notice notice) {
@@ -91,7 +107,14 @@ final class StatusPage {
                 subject.failure().isEmpty() ? NOTHING : html("<p class=\"error\">%s%s</p>\n", subject.failure(), retry);
         Html members = subject.members().isEmpty()
                 ? NOTHING
-                : table(all(subject.members(), StatusPage::member), "Member", "Wanted", "There", "Health", "Why");
+                : table(
+                        "members",
+                        all(subject.members(), StatusPage::member),
+                        "Member",
+                        "Desired",
+                        "Registered",
+                        "Health",
+                        "Reason");
         return html(
                 "<section class=\"subject\"><h3>%s</h3>\n<p class=\"%s\">%s</p>\n%s%s</section>\n",
                 subject.name(), subject.level(), subject.summary(), failure, members);
@@ -109,12 +132,11 @@ final class StatusPage {
                 change.time(), change.subject(), change.what(), change.outcome());
     }
 
-    /** As wide as it has to be: on a phone it scrolls by itself. */
-    private static Html table(Html rows, String... columns) {
+    /** Renders a table. On a narrow screen the style sheet lays out each row on several lines, according to the class. */
+    private static Html table(String cssClass, Html rows, String... columns) {
         Html head = all(List.of(columns), column -> html("<th scope=\"col\">%s</th>", column));
         return html(
-                "<div class=\"scroll\"><table><thead><tr>%s</tr></thead><tbody>\n%s</tbody></table></div>\n",
-                head, rows);
+                "<table class=\"%s\"><thead><tr>%s</tr></thead><tbody>\n%s</tbody></table>\n", cssClass, head, rows);
     }
 
     private static String yesNo(Boolean value) {
@@ -142,7 +164,7 @@ final class StatusPage {
         }
         if (value instanceof Instant time) {
             String text = time.truncatedTo(ChronoUnit.SECONDS).toString();
-            return "<time datetime=\"" + text + "\">" + text.replace('T', ' ').replace("Z", " UTC") + "</time>";
+            return "<time datetime=\"" + text + "\">" + Status.text(time) + "</time>";
         }
         return escape(value instanceof Level level ? level.name().toLowerCase(Locale.ROOT) : value.toString());
     }

@@ -82,6 +82,7 @@ public final class Browser implements AutoCloseable {
     public void reset() {
         driver.get("about:blank");
         driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of()));
+        driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
         driver.manage().window().setSize(USUAL);
         complaints();
     }
@@ -128,7 +129,10 @@ public final class Browser implements AutoCloseable {
 
     /** Sets the size of what is looked at. */
     public void size(int width, int height) {
-        driver.manage().window().setSize(new Dimension(width, height));
+        // A window has a minimum width that is greater than a phone's.
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     /** Writes a picture of the page below the tests' {@code target/}. @return the file */

@@ -127,6 +127,25 @@ class StatusPageInABrowserTest {
     }
 
     @Test
+    void everyMembersHealthIsVisibleOnAPhone() {
+        status = fleet();
+        browser.size(390, 1400);
+        for (String scheme : List.of("light", "dark")) {
+            browser.prefers(scheme);
+            browser.driver().get(url());
+            await().until(() -> browser.text().contains("live"));
+            Object rightEdges = browser.driver()
+                    .executeScript("return [...document.querySelectorAll('.members td:nth-child(4)')]"
+                            + ".map(cell => Math.ceil(cell.getBoundingClientRect().right))");
+            assertThat((List<?>) rightEdges).hasSize(7).allMatch(edge -> (Long) edge > 100 && (Long) edge <= 390);
+            assertThat((Long) browser.driver().executeScript("return document.documentElement.scrollWidth"))
+                    .isLessThanOrEqualTo(390);
+            assertThat(browser.barriers()).as(scheme).isEmpty();
+            browser.picture("status-fleet-phone-" + scheme);
+        }
+    }
+
+    @Test
     void aThousandLoadBalancersAreFilteredByKeyboardAlone() {
         status = status(IntStream.range(0, 1_000)
                 .mapToObj(StatusPageInABrowserTest::subject)
@@ -204,7 +223,6 @@ class StatusPageInABrowserTest {
                 "elb/us-east-1/web-" + number, Level.WARNING, "9 of 10 members are there", members, "", null);
     }
 
-    /** Of docs/page.png, which is target/pictures/status-light.png. */
     private static Status fleet() {
         Instant now = Instant.parse("2026-03-05T09:41:30Z");
         String held = "held back: would remove 3 of 4 at once (--max-removals 20%)";

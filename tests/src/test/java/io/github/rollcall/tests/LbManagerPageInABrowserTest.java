@@ -45,13 +45,13 @@ class LbManagerPageInABrowserTest extends LbManagerScene {
                     "put the keys back");
             assertThat(browser.text().indexOf("put the keys back"))
                     .as("at the top")
-                    .isLessThan(browser.text().indexOf("Wanted"));
+                    .isLessThan(browser.text().indexOf("Desired"));
             browser.picture("lbmanager-held-back");
 
             end(run);
             awaitText(browser, "connection lost");
             served("--max-removals", "3");
-            awaitText(browser, "live", "There is nothing to keep yet", "deregister ");
+            awaitText(browser, "live", "Nothing is managed yet", "deregister ");
         }
     }
 
