@@ -3,6 +3,8 @@ package io.github.rollcall.ec2;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,130 +14,288 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The instance metadata service, version 2 only (EC2 User Guide, "Use the Instance Metadata Service to access instance
- * metadata"). Written out here because no client tells a token that timed out, which is how a hop limit shows, from any other
- * time-out. Thread-safe.
+ * A client for version 2 of the EC2 instance metadata service (IMDSv2). It is thread-safe.
+ *
+ * <p>The SDK's client is not used, because it does not report whether the token request or another request timed out.
+ * A token request that times out is the symptom of a hop limit that is too low for a container.
  */
+@NullMarked
 public final class InstanceMetadataClient {
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final int ATTEMPTS = 3;
-    private static final int LARGEST_ANSWER = 4 * 1024;
+    private static final String ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
+    private static final String TIMEOUT = "AWS_METADATA_SERVICE_TIMEOUT";
+    private static final String ATTEMPTS = "AWS_METADATA_SERVICE_NUM_ATTEMPTS";
+    private static final String TOKEN_PATH = "api/token";
+
+    private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(5);
+    private static final Duration TOKEN_REUSE = Duration.ofMinutes(4);
+    private static final int LARGEST_RESPONSE = 64 * 1024;
+
+    private static final int FEWEST_ATTEMPTS = 3;
+    private static final long FIRST_DELAY_MILLIS = 100;
+    private static final long LONGEST_DELAY_MILLIS = 1_000;
+
+    /** A service that throttles or returns errors exists, so it is retried for this long. */
+    private static final Duration RETRY_ERRORS = Duration.ofSeconds(6);
+
+    /** A service that does not respond may not exist, as on a host outside EC2, so it is retried only this long. */
+    private static final Duration RETRY_UNREACHABLE = Duration.ofSeconds(2);
+
+    private record Token(String value, long obtainedNanos) {}
+
+    private record Response(int status, String body) {}
 
     private final Map<String, String> environment;
-    private volatile InstanceIdentity here;
+    private volatile @Nullable Token token;
+    private volatile @Nullable InstanceIdentity identity;
 
-    /** @param environment the variables that say where the service is */
+    /**
+     * Creates a client without sending a request.
+     *
+     * @param environment the variables that locate and configure the service
+     */
     public InstanceMetadataClient(Map<String, String> environment) {
         this.environment = environment;
     }
 
-    /** This instance, remembered once the service has answered. @throws RollcallException when it is away, off or refuses */
+    /** Returns a new client that takes each variable that is not set in the environment from these defaults. */
+    public InstanceMetadataClient withDefaults(Map<String, String> defaults) {
+        Map<String, String> merged = new HashMap<>(environment);
+        defaults.forEach((name, value) -> merged.merge(name, value, (set, other) -> set.isBlank() ? other : set));
+        return new InstanceMetadataClient(merged);
+    }
+
+    /**
+     * Returns this instance's identity, which is cached after the first success. Transient failures are retried with
+     * backoff for a few seconds.
+     *
+     * @throws RollcallException if the service is unreachable, is disabled or refuses the request
+     */
     public InstanceIdentity identity() {
-        for (int attempt = 1; here == null; attempt++) {
+        InstanceIdentity known = identity;
+        if (known == null) {
+            known = retrying(this::readIdentity);
+            identity = known;
+        }
+        return known;
+    }
+
+    /**
+     * Reads one item, with a single attempt. The token is cached, and is renewed once if the service rejects it.
+     *
+     * @param path the path below {@code /latest/meta-data/}, such as {@code spot/instance-action}
+     * @return the item without surrounding white space, or empty if the service reports that it does not exist
+     * @throws RollcallException if the request failed, so that it is unknown whether the item exists
+     */
+    public Optional<String> read(String path) {
+        String item = "meta-data/" + path;
+        Token cached = token;
+        boolean isReusable = cached != null && System.nanoTime() - cached.obtainedNanos() < TOKEN_REUSE.toNanos();
+        Response response = get(item, cached != null && isReusable ? cached : newToken());
+        if (response.status() == 401 && isReusable) {
+            response = get(item, newToken());
+        }
+        return response.status() == 404 ? Optional.empty() : Optional.of(body(response, item));
+    }
+
+    /**
+     * Reads one item as {@link #read} does, and retries transient failures with backoff for a few seconds.
+     *
+     * @throws RollcallException if the last attempt failed
+     */
+    public Optional<String> readWithRetries(String path) {
+        return retrying(() -> read(path));
+    }
+
+    /** Returns true if {@code AWS_EC2_METADATA_DISABLED} forbids the use of the service. */
+    public boolean isDisabled() {
+        return variable("AWS_EC2_METADATA_DISABLED").equalsIgnoreCase("true");
+    }
+
+    /** Returns the base URL of the service without a trailing slash. */
+    public String endpoint() {
+        String url = variable(ENDPOINT);
+        if (url.isEmpty()) {
+            boolean isIpv6 = variable(ENDPOINT + "_MODE").equalsIgnoreCase("IPv6");
+            return isIpv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254";
+        }
+        int end = url.length();
+        while (end > 0 && url.charAt(end - 1) == '/') {
+            end--;
+        }
+        return url.substring(0, end);
+    }
+
+    private InstanceIdentity readIdentity() {
+        String id = read("instance-id")
+                .filter(text -> text.matches("[a-zA-Z0-9-]{1,64}"))
+                .orElseThrow(() -> failure(ExitCode.UNAVAILABLE, "returned no instance id", null));
+        // Most instances have no IPv6 address. An emulator may return something else, which is ignored.
+        String ipv6 = read("ipv6")
+                .map(IpAddress::canonical)
+                .filter(address -> address.contains(":"))
+                .orElse(null);
+        return new InstanceIdentity(
+                id, read("local-ipv4").orElse(null), read("placement/region").orElse(null), ipv6);
+    }
+
+    private <T> T retrying(Supplier<T> attempt) {
+        long start = System.nanoTime();
+        int fewest = Math.max(FEWEST_ATTEMPTS, positiveNumber(ATTEMPTS));
+        long ceiling = FIRST_DELAY_MILLIS;
+        for (int attempts = 1; ; attempts++) {
             try {
-                here = identity(request("PUT", "api/token", "X-aws-ec2-metadata-token-ttl-seconds", "300"));
-            } catch (RollcallException f) {
-                if (!f.isTransient() || attempt == ATTEMPTS) {
-                    throw f;
+                return attempt.get();
+            } catch (RollcallException e) {
+                Duration limit = e.getCause() instanceof IOException ? RETRY_UNREACHABLE : RETRY_ERRORS;
+                if (!e.isTransient() || (attempts >= fewest && System.nanoTime() - start >= limit.toNanos())) {
+                    throw e;
                 }
+                Log.of("metadata").debug("retrying", "error", e.getMessage());
+                try {
+                    // The jitter separates the jobs that cron starts on one instance in the same second.
+                    Thread.sleep(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1));
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                    throw e;
+                }
+                ceiling = Math.min(ceiling * 2, LONGEST_DELAY_MILLIS);
             }
         }
-        return here;
     }
 
-    private String endpoint() {
-        if ("true".equalsIgnoreCase(environment.get("AWS_EC2_METADATA_DISABLED"))) {
-            throw new RollcallException(
-                    ExitCode.CONFIG,
-                    "the metadata service is turned off by AWS_EC2_METADATA_DISABLED: name this instance by"
-                            + " --instance-id and --region");
+    private Token newToken() {
+        token = null;
+        long now = System.nanoTime();
+        String seconds = Long.toString(TOKEN_LIFETIME.toSeconds());
+        Response response = request("PUT", TOKEN_PATH, "X-aws-ec2-metadata-token-ttl-seconds", seconds);
+        String value = body(response, TOKEN_PATH);
+        if (value.isEmpty() || !value.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
+            throw failure(ExitCode.UNAVAILABLE, "returned a malformed token", null);
         }
-        String set = environment.getOrDefault("AWS_EC2_METADATA_SERVICE_ENDPOINT", "");
-        if (!set.isBlank()) {
-            return set.replaceAll("/+$", "");
-        }
-        boolean six = "IPv6".equalsIgnoreCase(environment.get("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"));
-        return six ? "http://[fd00:ec2::254]" : "http://169.254.169.254";
+        Token fresh = new Token(value, now);
+        token = fresh;
+        return fresh;
     }
 
-    private InstanceIdentity identity(String token) {
-        String id = get("instance-id", token);
-        if (id == null || !id.matches("[a-zA-Z0-9-]{1,64}")) {
-            throw failure(ExitCode.UNAVAILABLE, "answered with no instance id", null);
-        }
-        // Most instances have none; what is no address, from an emulator for example, is none either.
-        String ipv6 = IpAddress.canonical(Objects.toString(get("ipv6", token), ""));
-        return new InstanceIdentity(
-                id,
-                get("local-ipv4", token),
-                get("placement/region", token),
-                ipv6 == null || ipv6.indexOf(':') < 0 ? null : ipv6);
+    private Response get(String path, Token with) {
+        return request("GET", path, "X-aws-ec2-metadata-token", with.value());
     }
 
-    private String get(String category, String token) {
-        return request("GET", "meta-data/" + category, "X-aws-ec2-metadata-token", token);
-    }
-
-    /** The body of the answer, or null where there is no such thing. */
-    private String request(String method, String path, String header, String value) {
+    private Response request(String method, String path, String header, String value) {
+        Duration timeout = Duration.ofSeconds(Math.max(1, positiveNumber(TIMEOUT)));
         try {
-            HttpURLConnection http = (HttpURLConnection)
-                    URI.create(endpoint() + "/latest/" + path).toURL().openConnection(Proxy.NO_PROXY);
+            HttpURLConnection http = (HttpURLConnection) url(path).toURL().openConnection(Proxy.NO_PROXY);
             try {
                 http.setRequestMethod(method);
-                // Another host must not get the token.
+                // A redirect would send the token to another host.
                 http.setInstanceFollowRedirects(false);
-                http.setConnectTimeout((int) TIMEOUT.toMillis());
-                http.setReadTimeout((int) TIMEOUT.toMillis());
+                http.setConnectTimeout((int) timeout.toMillis());
+                http.setReadTimeout((int) timeout.toMillis());
                 http.setRequestProperty(header, value);
-                return answer(http, method, path);
+                return response(http, path);
             } finally {
                 http.disconnect();
             }
-        } catch (IllegalArgumentException | ClassCastException e) {
-            // Without the JDK's words, which may have the token.
-            throw failure(ExitCode.UNAVAILABLE, "cannot be asked: its URL or its token is malformed", null);
         } catch (IOException e) {
-            throw failure(ExitCode.UNAVAILABLE, reason(e, method.equals("PUT")), e);
+            throw failure(ExitCode.UNAVAILABLE, reason(e, path, timeout), e);
         }
     }
 
-    private String answer(HttpURLConnection http, String method, String path) throws IOException {
+    private Response response(HttpURLConnection http, String path) throws IOException {
         int status = http.getResponseCode();
-        if (status == 200) {
-            try (InputStream body = http.getInputStream()) {
-                return new String(body.readNBytes(LARGEST_ANSWER), StandardCharsets.UTF_8).strip();
+        if (status != 200) {
+            return new Response(status, "");
+        }
+        try (InputStream in = http.getInputStream()) {
+            byte[] body = in.readNBytes(LARGEST_RESPONSE + 1);
+            if (body.length > LARGEST_RESPONSE) {
+                throw failure(ExitCode.UNAVAILABLE, "returned more than 64 KiB for /latest/" + path, null);
             }
+            if (body.length < http.getContentLengthLong()) {
+                throw new IOException("incomplete response");
+            }
+            return new Response(status, new String(body, StandardCharsets.UTF_8).strip());
         }
-        if (status == 404 && method.equals("GET")) {
-            return null;
-        }
-        boolean isRefusal = status == 401 || status == 403;
-        String wayOut = "; if it is turned off, see aws ec2 modify-instance-metadata-options, or give --instance-id";
-        throw failure(
-                isRefusal ? ExitCode.REFUSED : ExitCode.UNAVAILABLE,
-                "answered with HTTP " + status + " for /latest/" + path + (isRefusal ? wayOut : ""),
-                null);
     }
 
-    private static String reason(IOException e, boolean forToken) {
-        if (e instanceof SocketTimeoutException && forToken) {
-            return "did not answer the token request in " + Durations.format(TIMEOUT)
-                    + "; in a bridged container its hop limit is the likely cause: allow 2 hops (aws ec2"
+    private URI url(String path) {
+        if (isDisabled()) {
+            throw new RollcallException(
+                    ExitCode.CONFIG,
+                    "the metadata service is turned off by AWS_EC2_METADATA_DISABLED; specify --instance-id and"
+                            + " --region");
+        }
+        if (!isHttpUrl(endpoint())) {
+            throw new RollcallException(
+                    ExitCode.CONFIG, ENDPOINT + " is " + Printable.quote(endpoint()) + ": expected an http URL");
+        }
+        try {
+            return URI.create(endpoint() + "/latest/" + path);
+        } catch (IllegalArgumentException e) {
+            // A path may contain a name from an earlier response.
+            throw failure(ExitCode.UNAVAILABLE, "cannot be queried for " + Printable.quote(path), null);
+        }
+    }
+
+    private static boolean isHttpUrl(String text) {
+        try {
+            URI url = URI.create(text);
+            return url.getAuthority() != null
+                    && url.getPort() <= 65_535
+                    && String.valueOf(url.getScheme()).matches("(?i)https?");
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private String body(Response response, String path) {
+        int status = response.status();
+        if (status == 200) {
+            return response.body();
+        }
+        String what = "returned HTTP " + status + " for /latest/" + path;
+        if (status == 401 || status == 403) {
+            String remedy = "; if it is turned off, see aws ec2 modify-instance-metadata-options, or specify"
+                    + " --instance-id";
+            throw failure(ExitCode.REFUSED, what + remedy, null);
+        }
+        throw failure(ExitCode.UNAVAILABLE, what, null);
+    }
+
+    private static String reason(IOException e, String path, Duration timeout) {
+        String outsideEc2 = "; if this host is not an EC2 instance, specify --instance-id and --region";
+        if (!(e instanceof SocketTimeoutException)) {
+            return "is unreachable (" + e.getMessage() + ")" + outsideEc2;
+        }
+        if (path.equals(TOKEN_PATH)) {
+            return "did not respond to the token request within " + Durations.format(timeout)
+                    + "; in a bridged container the hop limit is the likely cause: allow 2 hops (aws ec2"
                     + " modify-instance-metadata-options --http-put-response-hop-limit 2), use the host's"
-                    + " network, or give --instance-id and --region";
+                    + " network, or specify --instance-id and --region";
         }
-        return (e instanceof SocketTimeoutException
-                        ? "did not answer in " + Durations.format(TIMEOUT)
-                        : "cannot be asked (" + e.getMessage() + ")")
-                + "; where this is no EC2 instance, give --instance-id and --region";
+        return "did not respond within " + Durations.format(timeout) + outsideEc2;
     }
 
-    private RollcallException failure(int exit, String what, Exception cause) {
+    /** Returns the variable's value, or 0 if it is not a whole number of at most three digits. */
+    private int positiveNumber(String name) {
+        String text = variable(name);
+        return text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
+    }
+
+    private String variable(String name) {
+        return environment.getOrDefault(name, "").strip();
+    }
+
+    private RollcallException failure(int exit, String what, @Nullable Exception cause) {
         return new RollcallException(exit, "the metadata service at " + endpoint() + " " + what, cause);
     }
 }

@@ -1,37 +1,60 @@
 package io.github.rollcall.tool;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
-/** Durations as operators write them: {@code 500ms}, {@code 30s}, {@code 5m}, {@code 1h}; a bare number is seconds. */
+/**
+ * Parses and formats durations such as {@code 500ms}, {@code 30s}, {@code 5m}, {@code 1h30m} and {@code 1d}. A number
+ * without a unit means seconds, and a day is 24 hours.
+ */
+@NullMarked
 public final class Durations {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h|)");
-    /** So that it can be counted in nanoseconds from any moment on. */
+    private static final Pattern SECONDS = Pattern.compile("\\d{1,9}");
+
+    /** Each unit occurs at most once, from the largest to the smallest. */
+    private static final Pattern PARTS =
+            Pattern.compile("(?:(\\d{1,9})d)?(?:(\\d{1,9})h)?(?:(\\d{1,9})m)?(?:(\\d{1,9})s)?(?:(\\d{1,9})ms)?");
+
+    /** The units of the groups of {@link #PARTS}. */
+    private static final List<ChronoUnit> UNITS =
+            List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS, ChronoUnit.MILLIS);
+
+    /** Longer durations are reduced to this one, so that a deadline in nanoseconds does not overflow. */
     private static final Duration LONGEST = Duration.ofHours(1_000_000);
 
     private Durations() {}
 
-    /** @throws IllegalArgumentException with a sentence that says what was expected */
+    /**
+     * Parses a duration. Surrounding white space is ignored.
+     *
+     * @throws IllegalArgumentException with a message that describes the expected form
+     */
     public static Duration parse(String text) {
-        Matcher m = FORM.matcher(text.strip());
-        if (!m.matches()) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a duration: expected a number with ms, s, m or h, such as 500ms or 30s");
+        String stripped = text.strip();
+        if (SECONDS.matcher(stripped).matches()) {
+            return Duration.ofSeconds(Long.parseLong(stripped));
         }
-        long number = Long.parseLong(m.group(1));
-        Duration duration =
-                switch (m.group(2)) {
-                    case "ms" -> Duration.ofMillis(number);
-                    case "m" -> Duration.ofMinutes(number);
-                    case "h" -> Duration.ofHours(number);
-                    default -> Duration.ofSeconds(number);
-                };
-        return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+        Matcher parts = PARTS.matcher(stripped);
+        if (stripped.isEmpty() || !parts.matches()) {
+            throw new IllegalArgumentException(Printable.quote(text)
+                    + " is not a duration: expected a number with ms, s, m, h or d, such as 500ms, 30s or 1h30m");
+        }
+        Duration sum = Duration.ZERO;
+        for (int i = 0; i < UNITS.size(); i++) {
+            String number = parts.group(i + 1);
+            if (number != null) {
+                sum = sum.plus(UNITS.get(i).getDuration().multipliedBy(Long.parseLong(number)));
+            }
+        }
+        return sum.compareTo(LONGEST) > 0 ? LONGEST : sum;
     }
 
-    /** The same form back, for people: {@code 350ms}, {@code 1.2s}, {@code 90s}, {@code 5m}. */
+    /** Formats a duration for a message, rounded: {@code 350ms}, {@code 1.2s}, {@code 90s}, {@code 5m}. */
     public static String format(Duration d) {
         long millis = d.toMillis();
         if (millis < 1_000) {

@@ -68,7 +68,7 @@ class IdentityTest {
     void anAddressThatTheServiceDoesNotTellNowIsAskedForAgain() {
         try (MetadataServer server = MetadataServer.of("i-1", "10.0.0.5").with(IPV6, "fd00::5")) {
             assertThat(read(server.failing(IPV6, 1)).ipv6()).isEqualTo("fd00::5");
-            assertThatThrownBy(() -> read(server.failing(IPV6, 99))).hasMessageContaining("answered with HTTP 503");
+            assertThatThrownBy(() -> read(server.failing(IPV6, 99))).hasMessageContaining("returned HTTP 503");
         }
     }
 }

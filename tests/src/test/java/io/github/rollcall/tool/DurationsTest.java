@@ -10,17 +10,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DurationsTest {
     @ParameterizedTest
-    @CsvSource({"500ms,500", "30s,30000", "5m,300000", "1h,3600000", "7,7000", "' 2s ',2000"})
+    @CsvSource({
+        "500ms,500",
+        "30s,30000",
+        "5m,300000",
+        "1h,3600000",
+        "7,7000",
+        "1d,86400000",
+        "1h30m,5400000",
+        "1m5ms,60005",
+        "' 2s ',2000"
+    })
     void areReadAsOperatorsWriteThem(String text, long millis) {
         assertThat(Durations.parse(text)).isEqualTo(Duration.ofMillis(millis));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "s", "5 s", "-1s", "1.5s", "5d", "1h30m", "99999999999s", "٣s"})
+    @ValueSource(strings = {"", "s", "5 s", "-1s", "1.5s", "30m1h", "1h30", "1s1s", "99999999999s", "٣s"})
     void anythingElseSaysWhatWasExpected(String text) {
         assertThatThrownBy(() -> Durations.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("'" + text + "' is not a duration: expected a number with ms, s, m or h");
+                .hasMessageContaining("'" + text + "' is not a duration: expected a number with ms, s, m, h or d");
     }
 
     @ParameterizedTest
