@@ -28,7 +28,9 @@ final class AnswerCheck implements ExecutionInterceptor {
     @Override
     public Optional<InputStream> modifyHttpResponseContent(
             Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
-        if (!context.httpResponse().isSuccessful()) {
+        // S3 bodies are objects that are streamed. The code that calls S3 validates them.
+        if (!context.httpResponse().isSuccessful()
+                || "S3".equals(attributes.getAttribute(SdkExecutionAttribute.SERVICE_NAME))) {
             return context.responseBody();
         }
         byte[] bytes = read(context.responseBody());

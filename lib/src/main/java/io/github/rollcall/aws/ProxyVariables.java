@@ -22,14 +22,15 @@ import java.util.stream.Stream;
  * NO_PROXY} lists domains, each with all below it, addresses, and {@code *}. Where they are absent the JVM's own properties
  * count. Thread-safe.
  */
-final class ProxyVariables {
+public final class ProxyVariables {
     private static final String TUNNELING = "jdk.http.auth.tunneling.disabledSchemes";
 
     private final Map<String, String> environment;
     /** One for all connections: the JDK keeps a login that worked, and connections, by it. */
     private final Login login = new Login();
 
-    ProxyVariables(Map<String, String> environment) {
+    /** Uses the proxy variables of this environment. */
+    public ProxyVariables(Map<String, String> environment) {
         this.environment = environment;
     }
 
@@ -40,8 +41,12 @@ final class ProxyVariables {
         }
     }
 
-    /** Opens a connection to a URL, which is not connected yet. @throws RollcallException configuration, for a proxy that is no URL */
-    HttpURLConnection open(URI url) throws IOException {
+    /**
+     * Returns a connection to the URL through the configured proxy. The connection is not established yet.
+     *
+     * @throws RollcallException with {@link ExitCode#CONFIG} if the proxy variable is not a URL
+     */
+    public HttpURLConnection open(URI url) throws IOException {
         URL proxy = proxy(url.getScheme());
         if (proxy == null) {
             return (HttpURLConnection) url.toURL().openConnection();

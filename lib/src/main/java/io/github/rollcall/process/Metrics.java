@@ -68,6 +68,19 @@ public final class Metrics {
                 .register(registry);
     }
 
+    /**
+     * Adds a counter without labels.
+     *
+     * @param name ends with {@code _total}
+     */
+    public void counter(String name, String help, DoubleSupplier value) {
+        CounterWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(counter -> counter.call(value.getAsDouble()))
+                .register(registry);
+    }
+
     /** What only grows while the process lives, of each. @param name ends with {@code _total} */
     public <T> void counter(String name, String help, Each<T> each, ToDoubleFunction<T> value) {
         CounterWithCallback.builder()

@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -53,6 +55,7 @@ final class StatusServer implements AutoCloseable {
     // What events show; guarded by this.
 
     private Status status;
+    private List<Status.Fact> summary = List.of();
     private String content;
     private long readAt;
 
@@ -92,7 +95,7 @@ final class StatusServer implements AutoCloseable {
                 if (!x.getRequestMethod().matches("GET|HEAD")) {
                     x.getResponseHeaders().set("Allow", "GET, HEAD");
                     send(x, 405, TEXT, "this page changes nothing: only GET\n");
-                } else if (!x.getRequestURI().getPath().equals(path)) {
+                } else if (!List.of(path, path + "/").contains(x.getRequestURI().getPath())) {
                     // The server gives a path all that begin with it.
                     send(x, 404, TEXT, "not found\n");
                 } else {
@@ -109,7 +112,8 @@ final class StatusServer implements AutoCloseable {
     private void page(HttpExchange x) throws IOException {
         String nonce = UUID.randomUUID().toString();
         x.getResponseHeaders().set("Content-Security-Policy", StatusPage.contentSecurityPolicy(nonce));
-        send(x, 200, HTML, page.page(tool, daemon.status(), nonce));
+        Status now = daemon.status();
+        send(x, 200, HTML, page.page(tool, now, daemon.summary(now), nonce));
     }
 
     private String json() {
@@ -133,13 +137,14 @@ final class StatusServer implements AutoCloseable {
     private synchronized String event(HttpExchange x) {
         if (status == null || System.nanoTime() - readAt > TimeUnit.SECONDS.toNanos(1)) {
             status = daemon.status();
+            summary = daemon.summary(status);
             content = null;
             readAt = System.nanoTime();
         }
-        String id = Integer.toHexString(status.hashCode());
+        String id = Integer.toHexString(Objects.hash(status, summary));
         boolean isNews = !id.equals(x.getRequestHeaders().getFirst("Last-Event-ID"));
         if (isNews && content == null) {
-            content = page.content(status).replaceAll("\\R", "\ndata: ");
+            content = page.content(status, summary).replaceAll("\\R", "\ndata: ");
         }
         return "retry: 1000\nid: " + id + "\ndata: " + (isNews ? content : "") + "\n\n";
     }

@@ -109,7 +109,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
     /** Runs the tool in this process. @param shutdown how it is asked to end @return the exit code */
     public static int run(Tool tool, Map<String, String> environment, Shutdown shutdown, String... args) {
         Log.configure(Log.Format.text, Level.INFO);
-        CommandLine line = new CommandLine(tool);
+        CommandLine line = new CommandLine(tool.commandFor(args));
         CommandSpec command = line.getCommandSpec();
         give(command, Map.copyOf(environment), shutdown);
         return line.setHelpFactory(HelpPage::new)
@@ -124,6 +124,14 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
                 .setParameterExceptionHandler((mistake, all) -> misused(mistake))
                 .setExecutionExceptionHandler((thrown, failed, parsed) -> failed(thrown, failed))
                 .execute(Subcommands.arrange(command, args));
+    }
+
+    /**
+     * Returns the command that parses and runs this command line. The default is this tool. A tool can override this
+     * method to keep rarely used commands out of its usual start.
+     */
+    public Tool commandFor(String... args) {
+        return this;
     }
 
     private static void give(CommandSpec command, Map<String, String> environment, Shutdown shutdown) {

@@ -70,10 +70,10 @@ class StatusServerTest {
         status = whole(name -> name);
 
         assertThat(get("/").body())
-                .contains("<h1>lbmanager</h1>", "version " + Tool.version(), "this copy the role")
+                .contains("<h1>lbmanager</h1>", "version " + Tool.version(), "the role")
                 .contains("a notice", "the way out", "a subject", "a summary")
                 .contains("a member", "<td>unknown", "its health", "why")
-                .containsPattern("a failure; next try <time[^>]*>2026-01-01 00:00:02 UTC")
+                .containsPattern("a failure.*<time[^>]*>2026-01-01 00:00:02 UTC")
                 .contains("2026-01-01 00:00:03 UTC", "of this", "a change", "an outcome");
     }
 

@@ -23,7 +23,7 @@ class CommandLineTest {
             elb-presence --elb a,,b                             | --elb has an empty name in it
             elb-presence --target-group api:99999               | 'api:99999' is not a target group
             elb-presence --target-group a/b                     | 'a/b' is not a target group
-            elb-presence --elb a --drain-timeout 5y             | '5y' is not a duration: expected a number with ms, s, m or h
+            elb-presence --elb a --drain-timeout 5y             | '5y' is not a duration: expected a number with ms, s, m, h or d
             elb-presence --elb a --drain-timeout -5s            | '-5s' is not a duration
             elb-presence --elb a --aws-retries many             | --aws-retries
             elb-presence --elb a --aws-retries -1               | --aws-retries is -1: expected 0 to 100
