@@ -1,8 +1,8 @@
 package io.github.rollcall.process;
 
+import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Utf8;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -37,6 +37,14 @@ public record ChildProcess(Process process, boolean ownGroup) {
         return start(command, output ? Redirect.INHERIT : Redirect.DISCARD, true);
     }
 
+    /**
+     * Starts the command in its own session and process group. Its standard output and standard error are two pipes, which the
+     * caller must read from {@link #process()}. Standard input is inherited.
+     */
+    public static ChildProcess startGroupPiped(List<String> command) {
+        return start(command, Redirect.PIPE, true);
+    }
+
     private static ChildProcess start(List<String> command, Redirect output, boolean ownGroup) {
         check(command.get(0));
         // Not by PATH: that of a crontab, which expands nothing, often leaves the system's folders out.
@@ -44,7 +52,7 @@ public record ChildProcess(Process process, boolean ownGroup) {
         words.addAll(command);
         ProcessBuilder builder =
                 new ProcessBuilder(words).inheritIO().redirectOutput(output).redirectError(output);
-        Utf8.restoreLocale(builder.environment());
+        CallerEnvironment.restore(builder.environment());
         try {
             return new ChildProcess(builder.start(), ownGroup);
         } catch (IOException e) {

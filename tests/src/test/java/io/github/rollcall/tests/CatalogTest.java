@@ -77,7 +77,7 @@ class CatalogTest {
         assertThat(Files.isExecutable(script)).isTrue();
         assertThat(directives(script, "COMPILE_OPTIONS"))
                 .as("what is built on any JDK runs on the oldest")
-                .containsExactly("--release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC");
+                .containsExactly("--release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1");
     }
 
     @Test
