@@ -1,0 +1,170 @@
+package io.github.rollcall.etcd;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.AlarmType;
+import io.etcd.jetcd.api.DefragmentRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.SnapshotRequest;
+import io.etcd.jetcd.api.SnapshotResponse;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.StatusResponse;
+import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Calls the Maintenance service of one etcd member: status, snapshots and defragmentation. Snapshots and defragmentation take
+ * longer than the single timeout of an {@link EtcdConnection} allows. Failures are reported as that class reports them.
+ * Thread-safe.
+ */
+@NullMarked
+public final class EtcdMaintenance implements AutoCloseable {
+    /** Limits a transfer that makes little progress. Keep-alive pings detect a member that has stopped responding much sooner. */
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
+
+    private static final Duration DEFRAGMENT_TIMEOUT = Duration.ofMinutes(10);
+
+    /**
+     * The state of a member and its database.
+     *
+     * @param clusterId the cluster ID, unsigned
+     * @param memberId the member ID, unsigned
+     * @param leaderId the ID of the leader, or 0 if the member has none
+     * @param version the etcd version
+     * @param size the size of the database file in bytes
+     * @param sizeInUse the number of bytes that would remain after defragmentation
+     */
+    public record Report(long clusterId, long memberId, long leaderId, String version, long size, long sizeInUse) {}
+
+    private final URI member;
+    private final Duration timeout;
+    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
+    private final EtcdEndpoints endpoint;
+
+    /**
+     * Prepares a connection, which is opened by the first call.
+     *
+     * @param options the certificates and the user
+     * @param member the client URL of the member
+     * @param timeout the timeout for short requests
+     */
+    public EtcdMaintenance(EtcdOptions options, URI member, Duration timeout) {
+        this.member = member;
+        this.timeout = timeout;
+        PemFiles tls = new PemFiles(options.trust(), options.certificate(), options.key());
+        this.endpoint = new EtcdEndpoints(List.of(member), tls, options.login(), threads, timeout, true);
+    }
+
+    /** Returns the state of the member. Fails if the member has no leader. */
+    public Report report() {
+        StatusResponse status = call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
+        ResponseHeader header = checked(status.getHeader());
+        return new Report(
+                header.getClusterId(),
+                header.getMemberId(),
+                status.getLeader(),
+                status.getVersion(),
+                status.getDbSize(),
+                status.getDbSizeInUse());
+    }
+
+    /** Returns the current revision from a linearizable read, which succeeds only if the member is part of a quorum. */
+    public long confirmedRevision() {
+        RangeRequest read = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("health"))
+                .setCountOnly(true)
+                .build();
+        return checked(call(KVGrpc.getRangeMethod(), read, timeout).getHeader()).getRevision();
+    }
+
+    /** Returns the names of the cluster's active alarms, such as {@code NOSPACE}. */
+    public Set<String> alarms() {
+        return call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance(), timeout)
+                .getAlarmsList()
+                .stream()
+                .filter(alarm -> alarm.getAlarm() != AlarmType.NONE)
+                .map(alarm -> alarm.getAlarm().name())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Defragments the member's database. The member serves no requests until this is complete. */
+    public void defragment() {
+        call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(), DEFRAGMENT_TIMEOUT);
+    }
+
+    /**
+     * Streams a snapshot: the database, followed by its SHA-256 digest. The digest is not verified here. Call
+     * {@link #confirmedRevision()} first, because etcd also sends a snapshot without a quorum, and because that call logs in.
+     *
+     * @param out receives the bytes on the calling thread
+     * @throws IOException if writing fails; the transfer is then cancelled
+     */
+    public void snapshot(OutputStream out) throws IOException {
+        CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        ClientCall<SnapshotRequest, SnapshotResponse> call =
+                endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
+        try {
+            Iterator<SnapshotResponse> chunks =
+                    ClientCalls.blockingServerStreamingCall(call, SnapshotRequest.getDefaultInstance());
+            // The digest follows the chunk that reports no remaining bytes, so read to the end of the stream.
+            while (chunks.hasNext()) {
+                chunks.next().getBlob().writeTo(out);
+            }
+        } catch (StatusRuntimeException e) {
+            throw EtcdErrors.of(e, member.toString(), SNAPSHOT_TIMEOUT);
+        } finally {
+            call.cancel("the snapshot is no longer being read", null);
+        }
+    }
+
+    /** Closes the connection and cancels calls in progress. */
+    @Override
+    public void close() {
+        endpoint.close();
+        threads.shutdownNow();
+    }
+
+    private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
+        for (int attempt = 1; ; attempt++) {
+            String token = endpoint.token();
+            try {
+                return EtcdEndpoints.await(endpoint.ask(method, request, limit), limit);
+            } catch (ExecutionException | TimeoutException e) {
+                RollcallException failure = EtcdErrors.of(e, member.toString(), limit);
+                if (attempt > 1 || !endpoint.logIn(String.valueOf(failure.getMessage()), token)) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private ResponseHeader checked(ResponseHeader header) {
+        if (header.getClusterId() == 0) {
+            throw new RollcallException(ExitCode.UNAVAILABLE, "the server at " + member + " is not etcd's v3 API");
+        }
+        return header;
+    }
+}

@@ -1,0 +1,101 @@
+package io.github.rollcall.etcdcluster.backup;
+
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * An etcd snapshot whose digest has been verified, held in a temporary file. The file is unlinked as soon as it is opened, so a
+ * killed process leaves no copy of the data behind.
+ */
+@NullMarked
+public final class Snapshot implements AutoCloseable {
+    /** Describes where and when a snapshot was taken. The fields have the same meaning as in {@link Backup}. */
+    record Origin(Instant time, long clusterId, long revision, String etcdVersion) {}
+
+    /** Writes the bytes of a snapshot. */
+    interface Source {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private final Origin origin;
+    private final FileRange content;
+    private final String digest;
+
+    private Snapshot(Origin origin, FileRange content, String digest) {
+        this.origin = origin;
+        this.content = content;
+        this.digest = digest;
+    }
+
+    /** Receives a snapshot into a temporary file in the directory, and verifies it. */
+    static Snapshot receive(Origin origin, Path directory, Source source) throws IOException {
+        FileChannel file = FileChannel.open(
+                Files.createTempFile(directory, "etcd-snapshot-", ".db"),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        try {
+            SnapshotDigest check = new SnapshotDigest();
+            source.writeTo(both(Channels.newOutputStream(file), check));
+            String digest = check.verified()
+                    .orElseThrow(() -> new RollcallException(
+                            ExitCode.DATA, "the snapshot from etcd does not match its digest and was not uploaded"));
+            return new Snapshot(origin, new FileRange(file, 0, file.size()), digest);
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    FileRange content() {
+        return content;
+    }
+
+    long size() {
+        return content.length();
+    }
+
+    String digest() {
+        return digest;
+    }
+
+    /** Releases the disk space. */
+    @Override
+    public void close() {
+        try {
+            content.file().close();
+        } catch (IOException e) {
+            Log.of("backup").trace(e);
+        }
+    }
+
+    private static OutputStream both(OutputStream first, OutputStream second) {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                first.write(value);
+                second.write(value);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                first.write(bytes, offset, length);
+                second.write(bytes, offset, length);
+            }
+        };
+    }
+}

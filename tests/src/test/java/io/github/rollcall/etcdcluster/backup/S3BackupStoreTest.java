@@ -1,0 +1,232 @@
+package io.github.rollcall.etcdcluster.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+
+/** Tests the store against moto, and against responses that S3 would not send. */
+class S3BackupStoreTest {
+    private static final Instant NOON = Instant.parse("2026-03-02T12:00:00Z");
+    private static final String NAME = "20260302T120000.000Z_abc_r7_v3.5.16_0123456789abcdef.db";
+
+    private final Moto moto = Moto.shared();
+    private final S3Client s3 = moto.client(S3Client.builder());
+    private final String bucket = Moto.name("backups");
+    private final BackupStore store = store(moto.url(), null);
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void createBucket() {
+        s3.createBucket(request -> request.bucket(bucket));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4096, 33 << 20})
+    void aBackupIsEncryptedAndDownloadsUnchanged(int size) throws Exception {
+        byte[] bytes = snapshotBytes(size);
+        Backup backup = upload(store, bytes);
+        Path file = folder.resolve("copy");
+
+        store.download(backup, file);
+
+        assertThat(Arrays.equals(Files.readAllBytes(file), bytes)).isTrue();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(store.list()).containsExactly(backup);
+        assertThat(s3.headObject(r -> r.bucket(bucket).key(backup.key())).serverSideEncryption())
+                .isEqualTo(ServerSideEncryption.AES256);
+        assertThat(store.delete(backup)).isTrue();
+        assertThat(store.list()).isEmpty();
+        assertThat(store.delete(backup)).as("a second node deletes it too").isTrue();
+    }
+
+    @Test
+    void theKmsKeyIsUsed() throws Exception {
+        Backup backup = upload(store(moto.url(), "alias/etcd"), snapshotBytes(512));
+
+        var head = s3.headObject(r -> r.bucket(bucket).key(backup.key()));
+        assertThat(head.serverSideEncryption()).isEqualTo(ServerSideEncryption.AWS_KMS);
+        assertThat(head.ssekmsKeyId()).isEqualTo("alias/etcd");
+    }
+
+    /** The name is the stored format. Later versions must keep reading it. */
+    @Test
+    void onlyBackupsDirectlyBelowThePrefixAreListed() {
+        for (String key : new String[] {
+            "etcd/" + NAME,
+            "etcd/nested/" + NAME,
+            "etcd2/" + NAME,
+            "etcd/notes.txt",
+            "etcd/" + NAME.replace("0302", "0231")
+        }) {
+            put(key, new byte[3]);
+        }
+
+        Backup backup = new Backup("etcd/" + NAME, NOON, 0xabc, 7, "3.5.16", "0123456789abcdef", 3);
+        assertThat(store.list()).containsExactly(backup);
+        assertThat(store.find(NAME)).contains(backup);
+        assertThat(store.find("etcd/" + NAME)).contains(backup);
+        assertThat(store.find("s3://" + bucket + "/etcd/" + NAME)).contains(backup);
+        assertThat(store.find("etcd2/" + NAME)).isEmpty();
+    }
+
+    @Test
+    void anObjectThatRollcallDidNotWriteIsNotDeleted() {
+        put("etcd/" + NAME, new byte[3]);
+
+        assertThat(store.delete(store.list().get(0))).isFalse();
+        assertThat(store.list()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flipped", "truncated", "empty", "replaced"})
+    void aDamagedBackupIsRefusedAndNamed(String damage) throws Exception {
+        byte[] bytes = snapshotBytes(4096);
+        Backup backup = upload(store, bytes);
+        bytes[100] ^= 1;
+        put(
+                backup.key(),
+                switch (damage) {
+                    case "truncated" -> Arrays.copyOf(bytes, 544);
+                    case "empty" -> new byte[0];
+                    case "replaced" -> snapshotBytes(8192);
+                    default -> bytes;
+                });
+        Path file = folder.resolve("copy");
+
+        RollcallException failure = catchThrowableOfType(
+                RollcallException.class, () -> store.download(store.list().get(0), file));
+
+        assertThat(failure.exit()).isEqualTo(ExitCode.DATA);
+        assertThat(failure).hasMessageContaining(backup.key() + " is damaged");
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void aDamagedSnapshotIsRefusedAndLeavesNoFile() throws Exception {
+        byte[] bytes = snapshotBytes(4096);
+        bytes[4000] ^= 1;
+
+        assertThatThrownBy(() -> upload(store, bytes)).hasMessageContaining("does not match its digest");
+        assertThat(store.list()).isEmpty();
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void everyPageOfTheListingIsRead() {
+        try (AwsProxy proxy = AwsProxy.before(moto)) {
+            String newer = NAME.replace("T12", "T13");
+            proxy.answer(AwsProxy.ANY, 1, page(NAME, true)).answer(AwsProxy.ANY, 1, page(newer, false));
+
+            assertThat(store(proxy.url(), null).list()).extracting(Backup::name).containsExactly(newer, NAME);
+        }
+    }
+
+    @Test
+    void aFailedListingIsNeverAnEmptyOne() {
+        try (AwsProxy proxy = AwsProxy.before(moto)) {
+            BackupStore proxied = store(proxy.url(), null);
+            for (Runnable fault : new Runnable[] {
+                () -> proxy.answer(AwsProxy.ANY, AwsProxy.ALWAYS, "<html><body>Please log in</body></html>"),
+                () -> proxy.answer(AwsProxy.ANY, AwsProxy.ALWAYS, ""),
+                () -> proxy.answer(AwsProxy.ANY, AwsProxy.ALWAYS, page(NAME, true)),
+                () -> proxy.answer(AwsProxy.ANY, 1, page(NAME, true)).unavailable(AwsProxy.ANY, AwsProxy.ALWAYS),
+                () -> proxy.garble(AwsProxy.ANY, AwsProxy.ALWAYS),
+                () -> proxy.refuse(AwsProxy.ANY, AwsProxy.ALWAYS),
+                () -> proxy.cut(AwsProxy.ANY, AwsProxy.ALWAYS)
+            }) {
+                proxy.heal();
+                fault.run();
+                assertThatThrownBy(proxied::list)
+                        .isInstanceOf(RollcallException.class)
+                        .hasMessageStartingWith("cannot list the backups in s3://" + bucket + "/etcd: ");
+            }
+        }
+        s3.deleteBucket(request -> request.bucket(bucket));
+        assertThatThrownBy(store::list).hasMessageContaining("NoSuchBucket");
+    }
+
+    @Test
+    void aProxysPageIsNeitherAnUploadNorADamagedBackup() throws Exception {
+        Backup backup = upload(store, snapshotBytes(512));
+        try (AwsProxy proxy = AwsProxy.before(moto)) {
+            proxy.answer(AwsProxy.ANY, AwsProxy.ALWAYS, "<html>" + "x".repeat(1000) + "</html>");
+            BackupStore proxied = store(proxy.url(), null);
+
+            assertThat(catchThrowableOfType(
+                                    RollcallException.class, () -> proxied.download(backup, folder.resolve("copy")))
+                            .exit())
+                    .isEqualTo(ExitCode.UNAVAILABLE);
+            assertThatThrownBy(() -> upload(proxied, snapshotBytes(512))).hasMessageContaining("not from AWS");
+        }
+    }
+
+    private BackupStore store(URI endpoint, String kmsKey) {
+        AwsClients.Settings settings = new AwsClients.Settings(Moto.REGION, endpoint, Duration.ofSeconds(60), 0);
+        Map<String, String> environment = Map.of("AWS_EC2_METADATA_DISABLED", "true");
+        AwsClients clients = new AwsClients(settings, new InstanceMetadataClient(environment), environment);
+        return S3BackupStore.open(clients, BackupLocation.parse("s3://" + bucket + "/etcd"), kmsKey);
+    }
+
+    private Backup upload(BackupStore to, byte[] bytes) throws IOException {
+        Snapshot.Origin origin = new Snapshot.Origin(NOON, -2, 7, "3.6.0-rc.1");
+        try (Snapshot snapshot = Snapshot.receive(origin, folder, out -> {
+            // Uneven writes split the digest between two calls.
+            for (int from = 0; from < bytes.length; from += 4099) {
+                out.write(bytes, from, Math.min(4099, bytes.length - from));
+            }
+        })) {
+            assertThat(folder.toFile().list())
+                    .as("the temporary file is unlinked")
+                    .isEmpty();
+            return to.upload(snapshot);
+        }
+    }
+
+    private void put(String key, byte[] bytes) {
+        s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromBytes(bytes));
+    }
+
+    private String page(String name, boolean truncated) {
+        return """
+                <ListBucketResult><Name>%s</Name><IsTruncated>%s</IsTruncated><NextContinuationToken>next</NextContinuationToken>
+                <Contents><Key>etcd/%s</Key><Size>3</Size></Contents></ListBucketResult>"""
+                .formatted(bucket, truncated, name);
+    }
+
+    private static byte[] snapshotBytes(int size) throws Exception {
+        byte[] database = new byte[size];
+        new Random(size).nextBytes(database);
+        byte[] bytes = Arrays.copyOf(database, size + 32);
+        System.arraycopy(MessageDigest.getInstance("SHA-256").digest(database), 0, bytes, size, 32);
+        return bytes;
+    }
+}
