@@ -1,12 +1,10 @@
 package io.github.rollcall.etcd;
 
-import static java.util.Collections.min;
-
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Response;
 import io.etcd.jetcd.Watch;
-import io.etcd.jetcd.Watch.Watcher;
 import io.etcd.jetcd.common.exception.CompactedException;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.options.GetOption;
@@ -14,6 +12,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
@@ -22,40 +21,62 @@ import io.github.rollcall.tool.RollcallException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of etcd that begin alike, read at one revision and watched from the next. Their values are of no interest:
- * the listener learns the revision of each key's last put.
+ * Reads the etcd keys that have a prefix at one revision, and then watches them. The listener receives the modification revision
+ * of each key, but not its value.
  *
- * <p>A watch may go silent and look alive, so that it is not trusted for longer than {@code recheck}. Then, and whenever it has ended for
- * another reason, all keys are read again, and the listener learns what has changed unseen.
+ * <p>A watch can stop delivering events and still look alive. At every {@code recheck} interval, a second thread therefore reads
+ * a checksum of all keys while the watch continues. If the checksum differs from the watcher's own, or if the watch has ended, the
+ * keys are read again and the listener receives the changes that it missed.
  *
- * <p>Everything runs on the thread that calls {@link #run()}, the listener too. Other methods are thread-safe.
+ * <p>The listeners run on the thread that calls {@link #run()} or {@link #readOnce()}. The other methods are thread-safe.
  */
+@NullMarked
 public final class PrefixWatcher {
-    /** In place of a revision: the key is no more. */
+    /** Stands in place of the revision of a deleted key. */
     public static final long DELETED = 0;
 
     private static final int PAGE = 5_000;
-    /** For every page etcd goes through all keys that follow, so that there are not to be many more than these. */
+    /** etcd scans all remaining keys for every page, so a large range gets larger pages instead of more pages. */
     private static final int PAGES = 20;
 
-    private static final Duration LONGEST_TRUST = Duration.ofMinutes(1);
-    /** Among what a watch brings: the keys are to be read again. */
-    private static final Object READ_AGAIN = new Object();
+    private static final Duration LONGEST_RECHECK = Duration.ofMinutes(1);
+
+    /** What the watching thread waits for. */
+    private sealed interface Event {
+        record Changed(WatchResponse response) implements Event {}
+
+        record Failed(Throwable cause) implements Event {}
+
+        record CheckRequested() implements Event {}
+
+        record Checked(CompletableFuture<KeyChecksum> result) implements Event {}
+    }
+
+    /** What follows when a watch has ended without an error. */
+    private enum Next {
+        WATCH_AGAIN,
+        READ_AGAIN
+    }
 
     private final EtcdConnection etcd;
     private final ByteSequence prefix;
-    /** The first key after those. */
+    /** The first key after the range. */
     private final ByteSequence end;
 
     private final Duration recheck;
@@ -63,22 +84,30 @@ public final class PrefixWatcher {
     private final Consumer<String> reset;
     private final OutageLog outage = new OutageLog(Log.of("etcd"));
 
-    private final Map<String, Long> known = new TreeMap<>();
-    /** The revision up to which the listener knows everything; 0 before it was told anything of this etcd. */
-    private volatile long told;
-    /** The last reading, with the revision of what was watched since. */
-    private volatile EtcdState state = EtcdState.UNKNOWN;
+    /** The keys that the listener knows. */
+    private KeyRevisions known = new KeyRevisions();
+    /** The checksum of {@link #known}. */
+    private long checksum;
+    /** The revision up to which the listener knows everything, or 0 if it knows nothing of this cluster. */
+    private volatile long reported;
 
+    private volatile EtcdState state = EtcdState.UNKNOWN;
     private volatile Instant lastContact = Instant.EPOCH;
-    /** What the last watch has brought. */
-    private volatile BlockingQueue<Object> incoming = new LinkedBlockingQueue<>();
+    /** The events of the current watch. */
+    private volatile BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    /** The callbacks of {@link #catchUp} that wait for a read to begin. */
+    private final BlockingQueue<Runnable> waitingForRead = new LinkedBlockingQueue<>();
+    /** The callbacks of {@link #catchUp} that wait for a read to succeed. */
+    private final List<Runnable> waitingForResult = new ArrayList<>();
 
     /**
-     * @param prefix what the keys begin with, such as {@code /lbManager/}; in ASCII
-     * @param recheck how long a watch is trusted, which is a minute at most
-     * @param changed learns the revisions of keys' last puts, or {@link #DELETED}: at first of all keys, then of everything that
-     *     changes, that of one transaction together; the map is to be looked at during the call only
-     * @param reset learns, in a sentence, that this is another etcd, or one that was put back, before what has changed by that
+     * Creates a watcher. It makes no request yet.
+     *
+     * @param prefix the beginning of the keys in ASCII, such as {@code /lbManager/}
+     * @param recheck how often the watch is verified. Values above one minute count as one minute.
+     * @param changed receives the modification revisions of keys, or {@link #DELETED}. The first call has all keys. Later calls
+     *     have the changes, and one transaction is never split. The map is valid only during the call.
+     * @param reset receives a sentence when the etcd cluster was replaced or restored, before the resulting changes are reported
      */
     public PrefixWatcher(
             EtcdConnection etcd,
@@ -90,19 +119,22 @@ public final class PrefixWatcher {
         this.prefix = EtcdConnection.bytes(prefix);
         int last = prefix.length() - 1;
         this.end = EtcdConnection.bytes(prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));
-        this.recheck = min(List.of(recheck, LONGEST_TRUST));
+        this.recheck = Collections.min(List.of(recheck, LONGEST_RECHECK));
         this.changed = changed;
         this.reset = reset;
     }
 
-    /** Reads and watches until the thread is interrupted. What fails is logged once and tried again. */
+    /** Reads and watches until the thread is interrupted. A failure is logged once and retried. */
     public void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
                     readOnce();
                     outage.recovered();
-                    watch();
+                    Next next;
+                    do {
+                        next = watch();
+                    } while (next == Next.WATCH_AGAIN);
                 } catch (RollcallException f) {
                     if (!Thread.currentThread().isInterrupted()) {
                         outage.failed(f);
@@ -115,158 +147,261 @@ public final class PrefixWatcher {
         }
     }
 
-    /** When etcd last answered. */
+    /** Returns the time of etcd's last response. */
     public Instant lastContact() {
         return lastContact;
     }
 
-    /** Why it does not answer, or null. */
-    public RollcallException problem() {
+    /** Returns the reason why etcd cannot be read, or null if it can. */
+    public @Nullable RollcallException problem() {
         return outage.current();
     }
 
-    /** etcd as of the last answer; its time is that of the last reading. */
+    /** Returns the cluster and the revision of the last response, with the time of the last read. */
     public EtcdState state() {
         return state;
     }
 
-    /** Whether the listener knows everything up to a revision. If not, the keys are read again at once: ask again then. */
+    /** Returns true if the listener knows everything up to a revision. If it does not, the keys are verified immediately. */
     public boolean hasReached(long revision) {
-        boolean isReached = told >= revision;
+        boolean isReached = reported >= revision;
         if (!isReached) {
-            incoming.add(READ_AGAIN);
+            catchUp(() -> {});
         }
         return isReached;
     }
 
-    // --- reading
+    /**
+     * Verifies the keys immediately, and runs the callback once the listener knows everything that was written before this call.
+     * The callback runs on the watching thread and must be quick.
+     */
+    public void catchUp(Runnable callback) {
+        waitingForRead.add(callback);
+        events.add(new Event.CheckRequested());
+    }
 
-    /** Reads all keys, and tells what has changed. By itself for a tool that ends. @throws RollcallException as {@link EtcdConnection} */
+    /**
+     * Reads all keys and reports the changes. A command that does not watch calls only this method.
+     *
+     * @throws RollcallException if etcd cannot be read
+     */
     public void readOnce() {
-        Map<String, Long> changes = new TreeMap<>();
-        Map<String, Long> gone = new TreeMap<>(known);
+        waitingForRead.drainTo(waitingForResult);
+        KeyRevisions current = new KeyRevisions();
+        long revision = readInto(current);
+        Map<String, Long> changes = known.isEmpty() ? current : changesTo(current);
+        // The listener already knows every key that was written up to that revision.
+        if (reported > 0 && changes.values().stream().anyMatch(r -> r != DELETED && r <= reported)) {
+            reset("etcd was restored from a backup: its keys are older than they were");
+        }
+        if (!changes.isEmpty() || reported == 0) {
+            // If the listener fails, the changes remain unknown and are reported again.
+            changed.accept(Collections.unmodifiableMap(changes));
+        }
+        known = current;
+        checksum = 0;
+        current.forEach((key, modified) -> checksum += KeyChecksum.hash(key, modified));
+        caughtUpTo(revision);
+    }
+
+    /** Reads all pages at one revision, and returns that revision. */
+    private long readInto(KeyRevisions keys) {
         ByteSequence from = prefix;
-        long at = 0;
+        long revision = 0;
         long limit = PAGE;
-        while (from != null) {
+        while (true) {
             ByteSequence first = from;
             GetOption page = GetOption.builder()
                     .withRange(end)
                     .withKeysOnly(true)
                     .withLimit(limit)
-                    .withRevision(at)
+                    .withRevision(revision)
                     .build();
-            GetResponse answer = etcd.ask(c -> c.getKVClient().get(first, page));
-            if (take(answer.getHeader()) && at > 0) {
+            GetResponse response = etcd.ask(c -> c.getKVClient().get(first, page));
+            if (detectReset(response.getHeader()) && revision > 0) {
                 throw new RollcallException(ExitCode.TEMPORARY, "etcd's cluster id changed while its keys were read");
             }
-            at = at > 0 ? at : answer.getHeader().getRevision();
-            limit = Math.max(limit, answer.getCount() / PAGES);
-            for (KeyValue kv : answer.getKvs()) {
-                Long revision = kv.getModRevision();
-                if (!revision.equals(gone.remove(text(kv)))) {
-                    changes.put(text(kv), revision);
-                }
+            revision = revision > 0 ? revision : response.getHeader().getRevision();
+            limit = Math.max(limit, response.getCount() / PAGES);
+            List<KeyValue> found = response.getKvs();
+            found.forEach(kv -> keys.put(text(kv), kv.getModRevision()));
+            if (!response.isMore()) {
+                return revision;
             }
-            from = answer.isMore() ? after(answer.getKvs().get(answer.getKvs().size() - 1)) : null;
+            from = found.get(found.size() - 1).getKey().concat(ByteSequence.from(new byte[1]));
         }
-        gone.keySet().forEach(key -> changes.put(key, DELETED));
-        // What was put before that is known.
-        if (changes.values().stream().anyMatch(r -> r != DELETED && r <= told)) {
-            reset("etcd's keys are of an earlier state than they were");
-        }
-        if (!changes.isEmpty() || told == 0) {
-            tell(changes);
-        }
-        told = at;
     }
 
-    /** Takes note of who answered. @return whether it is another etcd, or one put back */
-    private boolean take(Response.Header header) {
+    private Map<String, Long> changesTo(KeyRevisions current) {
+        KeyRevisions changes = new KeyRevisions();
+        current.forEach((key, revision) -> {
+            if (!revision.equals(known.get(key))) {
+                changes.put(key, revision);
+            }
+        });
+        known.keySet().stream().filter(key -> !current.containsKey(key)).forEach(key -> changes.put(key, DELETED));
+        return changes;
+    }
+
+    /** Records who responded, and returns true if the cluster was replaced or restored. */
+    private boolean detectReset(Response.Header header) {
         EtcdState before = state;
         lastContact = Instant.now();
         state = new EtcdState(Long.toUnsignedString(header.getClusterId()), header.getRevision(), lastContact);
-        String why = state.resetSince(before);
-        if (why != null) {
-            reset(why);
+        String reason = state.resetSince(before);
+        if (reason != null) {
+            reset(reason);
         }
-        return why != null;
+        return reason != null;
     }
 
-    private void reset(String why) {
-        told = 0;
-        reset.accept(why);
+    private void reset(String reason) {
+        reported = 0;
+        reset.accept(reason);
     }
 
-    private void tell(Map<String, Long> changes) {
-        // What the listener could not take does not count as known, and comes again.
-        changed.accept(Collections.unmodifiableMap(changes));
-        known.putAll(changes);
-        changes.forEach((key, revision) -> known.remove(key, DELETED));
+    private void caughtUpTo(long revision) {
+        reported = revision;
+        waitingForResult.forEach(Runnable::run);
+        waitingForResult.clear();
     }
 
-    /** A character a byte, so that no two keys are ever one, whatever bytes they have. */
+    /** Maps each byte to one character, so that different keys stay different whatever bytes they contain. */
     private static String text(KeyValue kv) {
         return kv.getKey().toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** The first key after that one. */
-    private static ByteSequence after(KeyValue kv) {
-        return kv.getKey().concat(ByteSequence.from(new byte[1]));
-    }
-
-    // --- watching
-
-    /** Tells what changes, until the keys are to be read again. @throws RollcallException when the watch broke off */
-    private void watch() throws InterruptedException {
-        BlockingQueue<Object> queue = new LinkedBlockingQueue<>();
-        incoming = queue;
-        // jetcd would open it again by itself after a failure, and would not say what it missed: it ends with the
-        // first.
-        Watch.Listener all = Watch.listener(
-                queue::add,
-                queue::add,
-                () -> queue.add(new RollcallException(ExitCode.UNAVAILABLE, "the watch of etcd's keys has ended")));
+    /**
+     * Reports changes until the watch has to be replaced.
+     *
+     * @throws RollcallException if the watch or a check failed
+     */
+    private Next watch() throws InterruptedException {
+        BlockingQueue<Event> queue = new LinkedBlockingQueue<>();
+        events = queue;
+        // jetcd reopens a failed watch without saying what it missed, so the first failure ends the watch here.
+        Watch.Listener listener = Watch.listener(
+                response -> queue.add(new Event.Changed(response)),
+                cause -> queue.add(new Event.Failed(cause)),
+                () -> queue.add(new Event.Failed(
+                        new RollcallException(ExitCode.UNAVAILABLE, "the watch of etcd's keys has ended"))));
         WatchOption option = WatchOption.builder()
-                .withRevision(told + 1)
+                .withRevision(reported + 1)
                 .withRequireLeader(true)
                 .withRange(end)
                 .build();
-        long trustedUntil = System.nanoTime() + recheck.toNanos();
-        Watcher watcher = etcd.ask(
-                c -> CompletableFuture.completedFuture(c.getWatchClient().watch(prefix, option, all)));
+        Watch.Watcher watcher = etcd.ask(
+                c -> CompletableFuture.completedFuture(c.getWatchClient().watch(prefix, option, listener)));
         try {
-            Object next;
-            do {
-                next = queue.poll(trustedUntil - System.nanoTime(), TimeUnit.NANOSECONDS);
-            } while (next instanceof WatchResponse response && take(response));
-            if (next instanceof Throwable problem && !(problem instanceof CompactedException)) {
-                throw etcd.failure(problem);
-            }
+            return follow(queue);
         } finally {
             watcher.close();
         }
     }
 
-    /** @return whether it is of the etcd whose keys were read */
-    private boolean take(WatchResponse response) {
+    private Next follow(BlockingQueue<Event> queue) throws InterruptedException {
+        Check check = null;
+        long nextCheck = System.nanoTime() + recheck.toNanos();
+        boolean hasDelivered = false;
+        while (true) {
+            if (check == null && (nextCheck - System.nanoTime() <= 0 || !waitingForRead.isEmpty())) {
+                check = startCheck(queue);
+            }
+            Event event =
+                    check == null ? queue.poll(nextCheck - System.nanoTime(), TimeUnit.NANOSECONDS) : queue.take();
+            if (event instanceof Event.Changed change) {
+                if (!apply(change.response())) {
+                    return Next.READ_AGAIN;
+                }
+                hasDelivered = true;
+                if (check != null) {
+                    check.checksums().put(reported, checksum);
+                }
+            } else if (event instanceof Event.Failed failed) {
+                if (failed.cause() instanceof CompactedException) {
+                    return Next.READ_AGAIN;
+                }
+                throw etcd.failure(failed.cause());
+            } else if (event instanceof Event.Checked checked && check != null) {
+                if (!finishCheck(check, checked.result())) {
+                    return Next.READ_AGAIN;
+                }
+                if (!hasDelivered) {
+                    // An idle watch may be dead. Replacing it now spares the next key the wait for a check.
+                    return Next.WATCH_AGAIN;
+                }
+                check = null;
+                hasDelivered = false;
+                nextCheck = System.nanoTime() + recheck.toNanos();
+            }
+        }
+    }
+
+    /** Reports the events of a response. Returns false if the response is from another cluster. */
+    private boolean apply(WatchResponse response) {
         if (!Long.toUnsignedString(response.getHeader().getClusterId()).equals(state.cluster())) {
             return false;
         }
         lastContact = Instant.now();
         Map<String, Long> changes = new TreeMap<>();
-        // What the header says is ahead of the events while a watch catches up.
-        long last = told;
+        // The revision in the header is ahead of the events while a watch catches up.
+        long last = reported;
         for (WatchEvent event : response.getEvents()) {
             KeyValue kv = event.getKeyValue();
-            changes.put(text(kv), event.getEventType() == EventType.DELETE ? DELETED : kv.getModRevision());
-            last = Math.max(last, kv.getModRevision());
+            if (kv.getModRevision() > reported) {
+                changes.put(text(kv), event.getEventType() == EventType.DELETE ? DELETED : kv.getModRevision());
+                last = Math.max(last, kv.getModRevision());
+            }
         }
         if (!changes.isEmpty()) {
-            tell(changes);
+            changed.accept(Collections.unmodifiableMap(changes));
+            changes.forEach(this::remember);
         }
         state = new EtcdState(state.cluster(), Math.max(state.revision(), last), state.at());
-        told = last;
+        reported = last;
+        return true;
+    }
+
+    private void remember(String key, long revision) {
+        Long previous = revision == DELETED ? known.remove(key) : known.put(key, revision);
+        checksum -= previous == null ? 0 : KeyChecksum.hash(key, previous);
+        checksum += revision == DELETED ? 0 : KeyChecksum.hash(key, revision);
+    }
+
+    /**
+     * A check in progress.
+     *
+     * @param before etcd's state when the check began
+     * @param checksums the watcher's own checksum at each revision since then
+     */
+    private record Check(EtcdState before, NavigableMap<Long, Long> checksums) {}
+
+    private Check startCheck(BlockingQueue<Event> queue) {
+        waitingForRead.drainTo(waitingForResult);
+        CompletableFuture<KeyChecksum> result = CompletableFuture.supplyAsync(
+                () -> KeyChecksum.read(
+                        etcd, ByteString.copyFrom(prefix.getBytes()), ByteString.copyFrom(end.getBytes())),
+                task -> new DaemonThreads("etcd-check").newThread(task).start());
+        var unused = result.whenComplete((sum, failure) -> queue.add(new Event.Checked(result)));
+        return new Check(state, new TreeMap<>(Map.of(reported, checksum)));
+    }
+
+    /** Returns true if etcd had exactly the keys that the watch had delivered up to the revision of the check. */
+    private boolean finishCheck(Check check, CompletableFuture<KeyChecksum> result) {
+        KeyChecksum found;
+        try {
+            found = result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RollcallException failure ? failure : etcd.failure(e);
+        }
+        long revision = found.etcd().revision();
+        Map.Entry<Long, Long> own = check.checksums().floorEntry(revision);
+        if (found.etcd().resetSince(check.before()) != null || own == null || own.getValue() != found.sum()) {
+            return false;
+        }
+        lastContact = found.etcd().at();
+        state = new EtcdState(state.cluster(), Math.max(state.revision(), revision), lastContact);
+        caughtUpTo(Math.max(reported, revision));
         return true;
     }
 }

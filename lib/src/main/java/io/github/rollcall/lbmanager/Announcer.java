@@ -60,7 +60,8 @@ public final class Announcer implements Monitored {
         if (member == null) {
             throw new IllegalArgumentException("no address to announce: give it in KEY, or --private-ip");
         }
-        return text + "/" + balancer.withMember(member).member();
+        return text + "/"
+                + io.github.rollcall.membership.BalancerKey.parse(text).parseMember(member);
     }
 
     /** Announces until the end is asked for. @return {@link ExitCode#TEMPORARY} where the key may still be there */

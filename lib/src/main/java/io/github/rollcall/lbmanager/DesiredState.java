@@ -1,71 +1,148 @@
 package io.github.rollcall.lbmanager;
 
+import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.lbmanager.DesiredMembers.Key;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.tool.Log;
+import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** What etcd's keys ask for, of all load balancers. Thread-safe. */
+/** The members that the keys in etcd ask for, in all load balancers. It is thread-safe. */
+@NullMarked
 public final class DesiredState {
+    private static final DesiredMembers NO_KEYS = DesiredMembers.of(List.of());
+
     private final String prefix;
-    /** The keys of each, by their text below the configuration's path. */
-    private final Map<LoadBalancerId, Map<String, Key>> balancers = new HashMap<>();
+    private final Map<LoadBalancerId, BalancerKeys> balancers = new HashMap<>();
+    private final MalformedKeys malformed = new MalformedKeys();
 
-    private final Set<String> malformed = new HashSet<>();
-
-    /** @param configPath such as {@code /lbManager}, without a final slash */
+    /**
+     * Creates a state without keys.
+     *
+     * @param configPath the path of the keys without a final slash, such as {@code /lbManager}
+     */
     public DesiredState(String configPath) {
         this.prefix = configPath + "/";
     }
 
-    /** Takes changes over, as {@link PrefixWatcher} reports them. @return the load balancers whose keys have changed */
+    /**
+     * Applies changes in the form that {@link PrefixWatcher} reports. A malformed key is logged and ignored.
+     *
+     * @return the load balancers whose keys have changed
+     */
     public synchronized Set<LoadBalancerId> apply(Map<String, Long> revisions) {
         Set<LoadBalancerId> touched = new LinkedHashSet<>();
+        KeyValidator validator = new KeyValidator();
         revisions.forEach((etcdKey, revision) -> {
             String text = etcdKey.substring(prefix.length());
             try {
-                MembershipKey key = MembershipKey.parse(text);
-                Map<String, Key> keys = balancers.computeIfAbsent(key.balancer(), b -> new HashMap<>());
-                if (revision != PrefixWatcher.DELETED) {
-                    keys.put(text, new Key(text, key.memberClass(), key.member(), revision));
-                } else {
-                    keys.remove(text);
-                }
-                if (keys.isEmpty()) {
-                    balancers.remove(key.balancer());
-                }
-                touched.add(key.balancer());
+                LoadBalancerId id = validator.balancerOf(text);
+                update(id, text, revision);
+                touched.add(id);
             } catch (IllegalArgumentException e) {
                 if (revision == PrefixWatcher.DELETED) {
                     malformed.remove(etcdKey);
-                } else if (malformed.add(etcdKey)) {
-                    Log.of("lbmanager").error("malformed key, ignored: " + e.getMessage(), "key", etcdKey);
+                } else {
+                    malformed.add(etcdKey, String.valueOf(e.getMessage()));
                 }
             }
         });
+        malformed.logNewKeys();
         return touched;
     }
 
-    /** Who is to be in a load balancer; no member where it has no key. */
+    private void update(LoadBalancerId id, String text, long revision) {
+        BalancerKeys keys = balancers.computeIfAbsent(id, absent -> new BalancerKeys());
+        keys.update(text, revision);
+        if (keys.isEmpty()) {
+            balancers.remove(id);
+        }
+    }
+
+    /** Returns the desired members of a load balancer. There are none if it has no keys. */
     public synchronized DesiredMembers members(LoadBalancerId balancer) {
-        return DesiredMembers.of(balancers.getOrDefault(balancer, Map.of()).values());
+        BalancerKeys keys = balancers.get(balancer);
+        return keys == null ? NO_KEYS : keys.members();
+    }
+
+    /** Returns the load balancers that have keys. */
+    public synchronized Set<LoadBalancerId> balancers() {
+        return Set.copyOf(balancers.keySet());
     }
 
     synchronized boolean hasKeys(LoadBalancerId balancer) {
         return balancers.containsKey(balancer);
     }
 
-    /** The load balancers that have keys. */
-    public synchronized Set<LoadBalancerId> balancers() {
-        return Set.copyOf(balancers.keySet());
+    synchronized int malformedCount() {
+        return malformed.count();
     }
 
-    synchronized int malformed() {
-        return malformed.size();
+    /** Returns the first malformed keys in alphabetical order. */
+    synchronized List<MalformedKeys.Entry> malformed(int limit) {
+        return malformed.first(limit);
+    }
+
+    /** Validates keys. Consecutive keys of the same load balancer and class share the work for that part. */
+    private static final class KeyValidator {
+        private record Folder(String path, BalancerKey key, LoadBalancerId id) {}
+
+        private @Nullable Folder last;
+
+        LoadBalancerId balancerOf(String text) {
+            int nameStart = text.lastIndexOf('/') + 1;
+            Folder folder = last;
+            if (folder != null
+                    && text.length() <= MemberKey.MAX_LENGTH
+                    && folder.path().length() == nameStart
+                    && text.startsWith(folder.path())) {
+                folder.key().parseMember(text.substring(nameStart));
+                return folder.id();
+            }
+            BalancerKey key = MemberKey.parse(text).balancer();
+            last = new Folder(text.substring(0, nameStart), key, MembershipKey.idOf(key));
+            return last.id();
+        }
+    }
+
+    /** The valid keys of one load balancer. Their meaning is computed on demand and kept until the next change. */
+    private static final class BalancerKeys {
+        private final KeyRevisions revisions = new KeyRevisions();
+        private @Nullable DesiredMembers members;
+
+        void update(String text, long revision) {
+            members = null;
+            if (revision == PrefixWatcher.DELETED) {
+                revisions.remove(text);
+            } else {
+                revisions.put(text, revision);
+            }
+        }
+
+        boolean isEmpty() {
+            return revisions.isEmpty();
+        }
+
+        DesiredMembers members() {
+            if (members == null) {
+                List<DesiredMembers.Key> keys = new ArrayList<>(revisions.size());
+                Map<String, BalancerKey> folders = new HashMap<>();
+                revisions.visitAll((folder, name, revision) -> {
+                    BalancerKey key = folders.computeIfAbsent(
+                            folder, path -> BalancerKey.parse(path.substring(0, path.length() - 1)));
+                    keys.add(new DesiredMembers.Key(
+                            folder.concat(name), MembershipKey.classOf(key), key.parseMember(name), revision));
+                });
+                members = DesiredMembers.of(keys);
+            }
+            return members;
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
+import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Path;
@@ -34,9 +35,7 @@ public final class ManagerOptions {
 
         /** Without a final slash. */
         public String path() {
-            String plain = path.replaceFirst("/+$", "");
-            check(plain.matches("(/[!-.0-~]+)+"), "--config-path is '" + path + "': expected one such as /lbManager");
-            return plain;
+            return ConfigPath.of(path).toString();
         }
 
         /** A client, to be closed. */

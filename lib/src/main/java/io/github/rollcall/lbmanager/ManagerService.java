@@ -157,7 +157,7 @@ public final class ManagerService implements Monitored {
     }
 
     private int worst() {
-        int worst = desired.malformed() == 0 ? ExitCode.OK : ExitCode.DATA;
+        int worst = desired.malformedCount() == 0 ? ExitCode.OK : ExitCode.DATA;
         for (LoadBalancerState state : loop.states()) {
             RollcallException problem = state.problem();
             worst = Math.max(worst, problem == null ? ExitCode.OK : problem.exit());

@@ -41,9 +41,9 @@ record ManagerStatus(
                     restored + ": removals are suspended",
                     "restart every copy with --accept-reset to resume"));
         }
-        if (desired.malformed() > 0) {
+        if (desired.malformedCount() > 0) {
             notices.add(new Status.Notice(
-                    Level.ERROR, desired.malformed() + " malformed keys are ignored", "correct or delete them"));
+                    Level.ERROR, desired.malformedCount() + " malformed keys are ignored", "correct or delete them"));
         }
         boolean isActive = loop.active;
         if (isActive) {
@@ -139,7 +139,7 @@ record ManagerStatus(
         metrics.counter("rollcall_lb_changes_total", "Changes sent to AWS", each, s -> s.changes.get());
         metrics.counter("rollcall_lb_failures_total", "Changes and readings that failed", each, s -> s.failures.get());
         metrics.gauge("rollcall_leader", "1 if this copy acts, 0 if it stands by", () -> loop.active ? 1 : 0);
-        metrics.gauge("rollcall_malformed_keys", "Keys that are ignored", desired::malformed);
+        metrics.gauge("rollcall_malformed_keys", "Keys that are ignored", desired::malformedCount);
         metrics.gauge(
                 "rollcall_etcd_last_seen_timestamp_seconds",
                 "When etcd last answered",

@@ -59,7 +59,7 @@ public final class Survey {
         for (LoadBalancerState state : states.values()) {
             failed(state.problem() == null ? ExitCode.OK : state.problem().exit());
         }
-        failed(desired.malformed() == 0 ? ExitCode.OK : ExitCode.DATA);
+        failed(desired.malformedCount() == 0 ? ExitCode.OK : ExitCode.DATA);
     }
 
     /** Deletes all keys, malformed ones too, unless it is a dry run. @return what was done, in a line */

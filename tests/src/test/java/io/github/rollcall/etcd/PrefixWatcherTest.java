@@ -15,6 +15,9 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Order;
@@ -220,6 +223,61 @@ class PrefixWatcherTest extends PrefixWatcherScene {
     }
 
     @Test
+    void aKeyIsReportedWhileACheckIsStillRunning() {
+        etcd.put(A, "");
+        PrefixWatcher prefix = run(prefix(proxy.url()));
+        await().until(() -> proxy.done("watch") == 1);
+        AtomicBoolean wasReported = new AtomicBoolean();
+        proxy.meanwhile("kv/range", () -> {
+            etcd.put(B, "");
+            await().until(() -> told.now.containsKey(B));
+            wasReported.set(true);
+        });
+        AtomicBoolean hasCaughtUp = new AtomicBoolean();
+
+        prefix.catchUp(() -> hasCaughtUp.set(true));
+
+        await().untilTrue(hasCaughtUp);
+        assertThat(wasReported).isTrue();
+        assertThat(proxy.done("kv/range")).as("the first read and the check").isEqualTo(2);
+    }
+
+    @Test
+    void aCheckOfSeveralPagesAgreesWithTheWatch() {
+        putMany(etcd, 0, 26_000);
+        PrefixWatcher prefix = run(prefix(proxy.url()));
+        writer.transaction()
+                .delete(key(1))
+                .put(key(2), "again")
+                .put(P + "\u00e9", "")
+                .commit();
+        await().until(() -> !told.now.containsKey(key(1)));
+        int before = proxy.done("kv/range");
+        AtomicBoolean hasCaughtUp = new AtomicBoolean();
+
+        prefix.catchUp(() -> hasCaughtUp.set(true));
+
+        await().untilTrue(hasCaughtUp);
+        assertThat(proxy.done("kv/range") - before)
+                .as("two pages, and no full read")
+                .isEqualTo(2);
+    }
+
+    @Test
+    void catchingUpFindsWhatASilentWatchHasMissed() {
+        etcd.put(A, "");
+        PrefixWatcher prefix = run(prefix(proxy.url()));
+        await().until(() -> proxy.done("watch") == 1);
+        proxy.muteWatches();
+        writer.transaction().delete(A).put(B, "").commit();
+        AtomicReference<Set<String>> known = new AtomicReference<>();
+
+        prefix.catchUp(() -> known.set(Set.copyOf(told.now.keySet())));
+
+        await().until(known::get, Set.of(B)::equals);
+    }
+
+    @Test
     void whatTheListenerCouldNotTakeIsToldAgain() {
         told.refusesNext = true;
         etcd.put(A, "");
@@ -260,9 +318,9 @@ class PrefixWatcherTest extends PrefixWatcherScene {
     @CsvSource({
         "a, 0, 'etcd is another one, or was restored: its cluster ... and its revision 3, and ... and 2 now'",
         // Meanwhile it has overtaken, and only the keys are known to be older.
-        "a, 9, etcd's keys are of an earlier state than they were",
+        "a, 9, etcd was restored from a backup: its keys are older than they were",
         // They are as many, and as old, as they were.
-        "c d, 9, etcd's keys are of an earlier state than they were"
+        "c d, 9, etcd was restored from a backup: its keys are older than they were"
     })
     void anEtcdThatWasPutBackIsToldBeforeWhatHasChangedByIt(String keys, int more, String why) {
         etcd.put(B, "");

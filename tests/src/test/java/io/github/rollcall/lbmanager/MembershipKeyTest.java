@@ -78,6 +78,6 @@ class MembershipKeyTest {
         MembershipKey key = MembershipKey.parseBalancer("elb/us-east-1/web/multiple");
 
         assertThat(key.member()).isNull();
-        assertThat(key.withMember("i-1")).isEqualTo(MembershipKey.parse("elb/us-east-1/web/multiple/i-1"));
+        assertThat(key.balancer()).hasToString("elb/us-east-1/web");
     }
 }

@@ -1,0 +1,182 @@
+package io.github.rollcall.etcd;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A compact map from etcd keys to revisions. Keys that differ only after their last slash share one copy of the rest, so a key
+ * takes less than half the memory that it takes in a {@link TreeMap}. Iterators do not support removal. It is not thread-safe.
+ */
+@NullMarked
+public final class KeyRevisions extends AbstractMap<String, Long> {
+    private final Map<String, Folder> folders = new TreeMap<>();
+    private int size;
+
+    /** Receives a key in two parts, which are the strings that the map itself holds. */
+    @FunctionalInterface
+    public interface Visitor {
+        /**
+         * Receives one key.
+         *
+         * @param folder the key up to and including its last slash
+         * @param name the rest of the key
+         */
+        void visit(String folder, String name, long revision);
+    }
+
+    /** Creates an empty map. */
+    public KeyRevisions() {}
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return get(key) != null;
+    }
+
+    @Override
+    public @Nullable Long get(Object key) {
+        if (!(key instanceof String text)) {
+            return null;
+        }
+        Folder folder = folders.get(folderOf(text));
+        return folder == null ? null : folder.get(nameOf(text));
+    }
+
+    @Override
+    public @Nullable Long put(String key, Long revision) {
+        Long previous =
+                folders.computeIfAbsent(folderOf(key), path -> new Folder()).put(nameOf(key), revision);
+        if (previous == null) {
+            size++;
+        }
+        return previous;
+    }
+
+    @Override
+    public @Nullable Long remove(Object key) {
+        if (!(key instanceof String text)) {
+            return null;
+        }
+        String path = folderOf(text);
+        Folder folder = folders.get(path);
+        if (folder == null) {
+            return null;
+        }
+        Long previous = folder.remove(nameOf(text));
+        if (previous != null) {
+            size--;
+        }
+        if (folder.count == 0) {
+            folders.remove(path);
+        }
+        return previous;
+    }
+
+    /** Visits all keys without copying them. */
+    public void visitAll(Visitor visitor) {
+        folders.forEach((path, folder) -> {
+            for (int i = 0; i < folder.count; i++) {
+                visitor.visit(path, folder.names[i], folder.revisions[i]);
+            }
+        });
+    }
+
+    @Override
+    public void clear() {
+        folders.clear();
+        size = 0;
+    }
+
+    @Override
+    public Set<Entry<String, Long>> entrySet() {
+        return new AbstractSet<>() {
+            @Override
+            public int size() {
+                return size;
+            }
+
+            @Override
+            public Iterator<Entry<String, Long>> iterator() {
+                return Iterators.concat(Iterables.transform(
+                                folders.entrySet(), folder -> folder.getValue().entries(folder.getKey()))
+                        .iterator());
+            }
+        };
+    }
+
+    private static String folderOf(String key) {
+        return key.substring(0, key.lastIndexOf('/') + 1);
+    }
+
+    private static String nameOf(String key) {
+        return key.substring(key.lastIndexOf('/') + 1);
+    }
+
+    /** Holds the last segments of the keys in one folder, in sorted order, and their revisions. */
+    private static final class Folder {
+        private String[] names = new String[1];
+        private long[] revisions = new long[1];
+        private int count;
+
+        @Nullable
+        Long get(String name) {
+            int index = Arrays.binarySearch(names, 0, count, name);
+            return index < 0 ? null : Long.valueOf(revisions[index]);
+        }
+
+        @Nullable
+        Long put(String name, long revision) {
+            int index = Arrays.binarySearch(names, 0, count, name);
+            if (index >= 0) {
+                long previous = revisions[index];
+                revisions[index] = revision;
+                return previous;
+            }
+            if (count == names.length) {
+                names = Arrays.copyOf(names, count + count / 2 + 1);
+                revisions = Arrays.copyOf(revisions, names.length);
+            }
+            int place = -index - 1;
+            System.arraycopy(names, place, names, place + 1, count - place);
+            System.arraycopy(revisions, place, revisions, place + 1, count - place);
+            names[place] = name;
+            revisions[place] = revision;
+            count++;
+            return null;
+        }
+
+        @Nullable
+        Long remove(String name) {
+            int index = Arrays.binarySearch(names, 0, count, name);
+            if (index < 0) {
+                return null;
+            }
+            long previous = revisions[index];
+            count--;
+            System.arraycopy(names, index + 1, names, index, count - index);
+            System.arraycopy(revisions, index + 1, revisions, index, count - index);
+            names[count] = "";
+            return previous;
+        }
+
+        Iterator<Entry<String, Long>> entries(String path) {
+            return IntStream.range(0, count)
+                    .mapToObj(index -> Map.entry(path.concat(names[index]), revisions[index]))
+                    .iterator();
+        }
+    }
+}
