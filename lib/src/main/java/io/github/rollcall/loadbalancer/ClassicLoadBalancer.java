@@ -53,8 +53,10 @@ public final class ClassicLoadBalancer implements LoadBalancer {
     }
 
     private List<MemberHealth> describe(List<Member> members) {
+        // The SDK sends an empty list as an empty parameter, and omits the parameter only for null.
+        List<Instance> filter = members.isEmpty() ? null : instances(members);
         return AwsErrors.translate(() -> client.describeInstanceHealth(
-                        r -> r.loadBalancerName(name).instances(instances(members))))
+                        r -> r.loadBalancerName(name).instances(filter)))
                 .instanceStates()
                 .stream()
                 .map(ClassicLoadBalancer::health)

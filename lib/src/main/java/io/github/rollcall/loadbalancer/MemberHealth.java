@@ -56,8 +56,16 @@ public record MemberHealth(Member member, State state, String word, String descr
 
     /** Whether it is known to be registered, so that registering it would change nothing. */
     public boolean isRegistered() {
-        // Unavailable is the health in a group without health checks.
+        // AWS reports a target as unavailable only if it is registered.
         return mayBeRegistered() && (state != State.UNKNOWN || "unavailable".equals(word));
+    }
+
+    /**
+     * Returns true if the load balancer cannot determine the health at the moment, so that another request may return
+     * a different result. This is the classic {@code Unknown}, and {@code unavailable} unless health checks are disabled.
+     */
+    public boolean isTemporarilyUnknown() {
+        return state == State.UNKNOWN && !description.contains("Target.HealthCheckDisabled");
     }
 
     /** Whether it is, or may be, registered, so that deregistering it would change something. */
