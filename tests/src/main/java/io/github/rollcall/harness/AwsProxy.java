@@ -44,6 +44,8 @@ public final class AwsProxy implements AutoCloseable {
     private final WireMockServer server;
     private final Map<String, Integer> queued = new HashMap<>();
 
+    private final Map<String, URI> routes = new HashMap<>();
+
     private AwsProxy(URI aws) {
         this.aws = aws;
         server = new WireMockServer(options()
@@ -71,12 +73,30 @@ public final class AwsProxy implements AutoCloseable {
         server.resetScenarios();
         queued.clear();
         server.stubFor(any(anyUrl()).atPriority(10).willReturn(aResponse().proxiedFrom(aws.toString())));
+        routes.forEach(this::stubRoute);
         // moto has no such filters, and no instance with other addresses than it can be asked for by id.
         server.stubFor(any(anyUrl())
                 .atPriority(9)
                 .withRequestBody(containing("network-interface."))
                 .willReturn(aResponse()
                         .withBody("<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>")));
+    }
+
+    /** Sends the calls for lifecycle hooks to a stand-in, because moto cannot complete hooks. Faults still apply. */
+    public AwsProxy with(StandInAutoScaling group) {
+        StandInAutoScaling.OPERATIONS.forEach(operation -> route(operation, group.url()));
+        return this;
+    }
+
+    /** Sends an operation to another server instead of moto, also after {@link #heal}. Faults still apply. */
+    public synchronized AwsProxy route(String operation, URI standIn) {
+        routes.put(operation, standIn);
+        stubRoute(operation, standIn);
+        return this;
+    }
+
+    private void stubRoute(String operation, URI standIn) {
+        server.stubFor(on(operation).atPriority(8).willReturn(aResponse().proxiedFrom(standIn.toString())));
     }
 
     /** HTTP 400 "Rate exceeded", as AWS throttles. */
@@ -109,8 +129,10 @@ public final class AwsProxy implements AutoCloseable {
     }
 
     /** Passes the call on, and holds the answer back for a while. */
-    public AwsProxy delay(String operation, int times, Duration time) {
-        return fault(operation, times, aResponse().proxiedFrom(aws.toString()).withFixedDelay((int) time.toMillis()));
+    public synchronized AwsProxy delay(String operation, int times, Duration time) {
+        URI target = routes.getOrDefault(operation, aws);
+        return fault(
+                operation, times, aResponse().proxiedFrom(target.toString()).withFixedDelay((int) time.toMillis()));
     }
 
     /** Breaks the connection in place of an answer. */
@@ -160,6 +182,11 @@ public final class AwsProxy implements AutoCloseable {
     /** How many calls of an operation have come in so far. */
     public int calls(String operation) {
         return requests(operation).size();
+    }
+
+    /** Returns the bodies of an operation's calls so far. */
+    public List<String> bodies(String operation) {
+        return requests(operation).stream().map(LoggedRequest::getBodyAsString).toList();
     }
 
     /** The credential scopes of all calls so far: they begin with the access key. */

@@ -8,6 +8,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -33,12 +37,27 @@ public final class MetadataServer implements AutoCloseable {
         UNAUTHORIZED,
         /** Says 403, as when it is turned off for the instance. */
         TURNED_OFF,
+        /** Responds with 429, as when it throttles. */
+        THROTTLED,
         /** Answers 500. */
         BROKEN,
         /** Answers everything with a page of HTML. */
         GARBAGE
     }
 
+    /** The path of the Spot interruption notice. */
+    public static final String SPOT = "/latest/meta-data/spot/instance-action";
+
+    /** The path of the target lifecycle state. */
+    public static final String TARGET_STATE = "/latest/meta-data/autoscaling/target-lifecycle-state";
+
+    /** The path of the rebalance recommendation. */
+    public static final String REBALANCE = "/latest/meta-data/events/recommendations/rebalance";
+
+    /** The path of the scheduled events. */
+    public static final String MAINTENANCE = "/latest/meta-data/events/maintenance/scheduled";
+
+    private final Map<String, AtomicInteger> requests = new ConcurrentHashMap<>();
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, String> data = new ConcurrentHashMap<>();
@@ -92,6 +111,53 @@ public final class MetadataServer implements AutoCloseable {
         return this;
     }
 
+    /** Responds to a path with 404 again, which ends a notice. */
+    public MetadataServer without(String path) {
+        data.remove(path);
+        return this;
+    }
+
+    /** Announces a Spot interruption. The action is {@code terminate}, {@code stop} or {@code hibernate}. */
+    public MetadataServer spotNotice(String action, Instant time) {
+        return with(
+                SPOT, "{\"action\": \"%s\", \"time\": \"%s\"}".formatted(action, time.truncatedTo(ChronoUnit.SECONDS)));
+    }
+
+    /** Sets the target lifecycle state, such as {@code InService}, {@code Terminated} or {@code Warmed:Stopped}. */
+    public MetadataServer targetState(String state) {
+        return with(TARGET_STATE, state);
+    }
+
+    /** Recommends a rebalance that was issued at the given time. */
+    public MetadataServer rebalanceNotice(Instant issued) {
+        return with(REBALANCE, "{\"noticeTime\": \"%s\"}".formatted(issued.truncatedTo(ChronoUnit.SECONDS)));
+    }
+
+    /** Lists one scheduled event, such as {@code system-reboot}, in a state such as {@code active} or {@code canceled}. */
+    public MetadataServer scheduledEvent(String code, String state, Instant notBefore) {
+        String start = DateTimeFormatter.RFC_1123_DATE_TIME
+                .format(notBefore.atOffset(ZoneOffset.UTC))
+                .substring("Mon, ".length());
+        return with(
+                MAINTENANCE,
+                """
+                [{"NotBefore": "%s", "Code": "%s", "Description": "scheduled event",
+                  "EventId": "instance-event-0123456789abcdef0", "State": "%s"}]
+                """
+                        .formatted(start, code, state));
+    }
+
+    /** Invalidates every token, as a stop and start of the instance does. */
+    public MetadataServer forgetTokens() {
+        tokens.clear();
+        return this;
+    }
+
+    /** Returns the number of requests for a path so far. A test can wait for further polls with it. */
+    public int requests(String path) {
+        return requests.getOrDefault(path, new AtomicInteger()).get();
+    }
+
     /** Answers a path with 503 that often. */
     public MetadataServer failing(String path, int times) {
         failures.put(path, new AtomicInteger(times));
@@ -121,6 +187,8 @@ public final class MetadataServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException {
+        requests.computeIfAbsent(exchange.getRequestURI().getPath(), path -> new AtomicInteger())
+                .incrementAndGet();
         boolean forToken = exchange.getRequestMethod().equals("PUT")
                 && exchange.getRequestURI().getPath().equals("/latest/api/token");
         switch (mood) {
@@ -132,6 +200,10 @@ public final class MetadataServer implements AutoCloseable {
             }
             case TURNED_OFF -> {
                 answer(exchange, 403, "Forbidden");
+                return;
+            }
+            case THROTTLED -> {
+                answer(exchange, 429, "Too Many Requests");
                 return;
             }
             case BROKEN -> {

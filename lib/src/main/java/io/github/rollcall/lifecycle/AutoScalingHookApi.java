@@ -1,0 +1,158 @@
+package io.github.rollcall.lifecycle;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
+import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
+
+/** Calls Auto Scaling. No other class of this package uses its SDK, which is therefore loaded only for hooks. */
+@NullMarked
+final class AutoScalingHookApi implements HookApi {
+    private static final String CONTINUE = "CONTINUE";
+
+    private final AwsClients aws;
+    private final Supplier<InstanceIdentity> instance;
+    private volatile @Nullable String group;
+
+    AutoScalingHookApi(AwsClients aws, Supplier<InstanceIdentity> instance) {
+        this.aws = aws;
+        this.instance = instance;
+    }
+
+    @Override
+    public Duration check(Hook hook) {
+        String groupName = group();
+        LifecycleHook found = describe(groupName, hook);
+        // Auto Scaling has no dry run. A random token matches no action, so these calls test only the permission.
+        String token = UUID.randomUUID().toString();
+        act("CompleteLifecycleAction", () -> client().completeLifecycleAction(r -> r.autoScalingGroupName(groupName)
+                .lifecycleHookName(hook.name())
+                .lifecycleActionToken(token)
+                .lifecycleActionResult(CONTINUE)));
+        if (hook.kind() == Hook.Kind.TERMINATION) {
+            act("RecordLifecycleActionHeartbeat", () -> client().recordLifecycleActionHeartbeat(
+                            r -> r.autoScalingGroupName(groupName)
+                                    .lifecycleHookName(hook.name())
+                                    .lifecycleActionToken(token)));
+        }
+        return Duration.ofSeconds(found.heartbeatTimeout() == null ? 0 : found.heartbeatTimeout());
+    }
+
+    private LifecycleHook describe(String groupName, Hook hook) {
+        List<LifecycleHook> hooks = call("DescribeLifecycleHooks", () -> client().describeLifecycleHooks(
+                                r -> r.autoScalingGroupName(groupName)))
+                .lifecycleHooks();
+        for (LifecycleHook candidate : hooks) {
+            if (!hook.name().equals(candidate.lifecycleHookName())) {
+                continue;
+            }
+            if (!hook.kind().transition.equals(candidate.lifecycleTransition())) {
+                throw new RollcallException(
+                        ExitCode.CONFIG,
+                        "the lifecycle hook '" + hook.name() + "' is for " + candidate.lifecycleTransition() + ", but "
+                                + hook.kind().option + " needs a hook for " + hook.kind().transition);
+            }
+            return candidate;
+        }
+        List<String> names =
+                hooks.stream().map(LifecycleHook::lifecycleHookName).toList();
+        throw new RollcallException(
+                ExitCode.CONFIG,
+                "the Auto Scaling group '" + groupName + "' has no lifecycle hook '" + hook.name() + "'"
+                        + (names.isEmpty() ? "" : " (it has " + String.join(", ", names) + ")") + "; check "
+                        + hook.kind().option);
+    }
+
+    @Override
+    public String lifecycleState() {
+        return describeInstance().lifecycleState();
+    }
+
+    @Override
+    public Outcome heartbeat(Hook hook) {
+        String groupName = group();
+        return act("RecordLifecycleActionHeartbeat", () -> client().recordLifecycleActionHeartbeat(
+                        r -> r.autoScalingGroupName(groupName)
+                                .lifecycleHookName(hook.name())
+                                .instanceId(instance.get().id())));
+    }
+
+    @Override
+    public Outcome complete(Hook hook) {
+        String groupName = group();
+        return act(
+                "CompleteLifecycleAction", () -> client().completeLifecycleAction(r -> r.autoScalingGroupName(groupName)
+                        .lifecycleHookName(hook.name())
+                        .instanceId(instance.get().id())
+                        .lifecycleActionResult(CONTINUE)));
+    }
+
+    private String group() {
+        String known = group;
+        return known != null ? known : describeInstance().autoScalingGroupName();
+    }
+
+    /** Also updates the name of the group, because an instance can be attached to another group. */
+    private AutoScalingInstanceDetails describeInstance() {
+        String id = instance.get().id();
+        AutoScalingInstanceDetails details = call(
+                        "DescribeAutoScalingInstances",
+                        () -> client().describeAutoScalingInstances(r -> r.instanceIds(id)))
+                .autoScalingInstances()
+                .stream()
+                .filter(candidate -> id.equals(candidate.instanceId()))
+                .findFirst()
+                .orElseThrow(() -> new RollcallException(
+                        ExitCode.CONFIG,
+                        "the instance " + id + " is not in an Auto Scaling group, which lifecycle hooks need"));
+        if (details.autoScalingGroupName() == null || details.lifecycleState() == null) {
+            throw AwsErrors.foreign("an instance without its group or lifecycle state");
+        }
+        group = details.autoScalingGroupName();
+        return details;
+    }
+
+    private static Outcome act(String action, Supplier<?> request) {
+        try {
+            call(action, request);
+            return Outcome.ACCEPTED;
+        } catch (RollcallException e) {
+            // AWS has no separate error code for this case.
+            if (AwsErrors.code(e).equals("ValidationError")
+                    && String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("no active lifecycle action")) {
+                return Outcome.NO_ACTIVE_ACTION;
+            }
+            throw e;
+        }
+    }
+
+    private static <T> T call(String action, Supplier<T> request) {
+        try {
+            return AwsErrors.translate(request);
+        } catch (RollcallException e) {
+            if (AwsErrors.isDenied(e)) {
+                throw new RollcallException(
+                        e.exit(), "autoscaling:" + action + " is not allowed: " + e.getMessage(), e.getCause());
+            }
+            if (AwsErrors.code(e).equals("ResourceContention")) {
+                throw new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage()), e.getCause());
+            }
+            throw e;
+        }
+    }
+
+    private AutoScalingClient client() {
+        return aws.client(AutoScalingClient.builder());
+    }
+}

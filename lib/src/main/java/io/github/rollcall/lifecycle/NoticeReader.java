@@ -1,0 +1,147 @@
+package io.github.rollcall.lifecycle;
+
+import io.github.rollcall.lifecycle.Presence.Absent;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the notices from the metadata service and remembers the last valid response for each. A failed request or a
+ * malformed response changes nothing. One thread at a time may poll, and any thread may read the results.
+ */
+@NullMarked
+final class NoticeReader {
+    private static final Pattern INSTANCE_ID = Pattern.compile("[a-zA-Z0-9-]{1,64}");
+
+    /** The presence and the target state as of one moment. */
+    record Reading(Presence presence, TargetState target) {}
+
+    private final Function<String, Optional<String>> metadata;
+    private final Set<Reason> leaveOn;
+    private final Set<Reason> polled = EnumSet.noneOf(Reason.class);
+    private final NoticeRules rules;
+    private final InstantSource clock;
+    private final OutageLog outage = new OutageLog(Log.of("lifecycle"));
+    private final Map<Reason, Absent> notices = new EnumMap<>(Reason.class);
+    private volatile Reading reading = new Reading(Presence.PRESENT, TargetState.UNKNOWN);
+
+    /**
+     * Creates a reader, which makes no request yet.
+     *
+     * @param metadata returns the document at a path, or nothing for HTTP 404
+     * @param leaveOn the notices that make the instance absent
+     * @param observed further notices that are read but do not change the presence
+     */
+    NoticeReader(
+            Function<String, Optional<String>> metadata,
+            Set<Reason> leaveOn,
+            Set<Reason> observed,
+            NoticeRules rules,
+            InstantSource clock) {
+        this.metadata = metadata;
+        this.leaveOn = Set.copyOf(leaveOn);
+        this.rules = rules;
+        this.clock = clock;
+        polled.addAll(leaveOn);
+        polled.addAll(observed);
+    }
+
+    /**
+     * Reads every notice once. A new notice is reported immediately, so a slow request for another one does not delay
+     * it. The end of a notice is reported only after all notices were read, because another one may have replaced it.
+     */
+    void poll(Consumer<Reading> changed) {
+        RollcallException failure = null;
+        TargetState target = reading.target();
+        for (Reason reason : polled) {
+            try {
+                Optional<String> document = read(reason);
+                if (reason == Reason.SCALE_IN) {
+                    target = document.map(NoticeRules::targetState).orElse(TargetState.UNKNOWN);
+                }
+                remember(reason, document, clock.instant());
+            } catch (RollcallException e) {
+                failure = failure == null ? e : failure;
+            }
+            if (presence() instanceof Absent) {
+                publish(new Reading(presence(), target), changed);
+            }
+        }
+        publish(new Reading(presence(), target), changed);
+        if (failure == null) {
+            outage.recovered();
+        } else {
+            outage.failed(failure, "notices can be missed until it recovers");
+        }
+    }
+
+    private Optional<String> read(Reason reason) {
+        Optional<String> document = metadata.apply(NoticeRules.path(reason));
+        // HTTP 404 ends a notice only if it comes from a working metadata service, which always has an instance ID.
+        if (document.isEmpty()
+                && notices.containsKey(reason)
+                && metadata.apply("instance-id")
+                        .filter(INSTANCE_ID.asMatchPredicate())
+                        .isEmpty()) {
+            throw NoticeRules.malformed(reason);
+        }
+        return document;
+    }
+
+    private void remember(Reason reason, Optional<String> document, Instant now) {
+        Presence wanted =
+                document.map(text -> rules.presence(reason, text, now)).orElse(Presence.PRESENT);
+        if (wanted instanceof Absent absent && leaveOn.contains(reason)) {
+            notices.put(reason, absent);
+        } else {
+            notices.remove(reason);
+        }
+    }
+
+    /** Returns the most urgent notice. An EnumMap iterates in the order of declaration. */
+    private Presence presence() {
+        if (notices.isEmpty()) {
+            return Presence.PRESENT;
+        }
+        Absent first = notices.values().iterator().next();
+        return notices.values().stream().anyMatch(Absent::isPermanent) ? first.asPermanent() : first;
+    }
+
+    private void publish(Reading next, Consumer<Reading> changed) {
+        if (!next.equals(reading)) {
+            reading = next;
+            changed.accept(next);
+        }
+    }
+
+    Reading reading() {
+        return reading;
+    }
+
+    Set<Reason> leaveOn() {
+        return leaveOn;
+    }
+
+    /** Returns true if there is any notice to read. */
+    boolean isEnabled() {
+        return !polled.isEmpty();
+    }
+
+    /** Returns why the last poll failed, or null if it succeeded. */
+    @Nullable
+    RollcallException failure() {
+        return outage.current();
+    }
+}
