@@ -1,10 +1,19 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
+// The serial collector and the first-tier compiler need the least memory and CPU time.
+// CompileThresholdScaling avoids compiling code that runs only at startup.
+// The reflection properties avoid generating classes at startup.
+// Without MaxFDLimit, a command keeps the caller's limit of open files.
+// Without UsePerfData, the JVM writes no file to /tmp.
+// Netty's buffer pools would only cost memory.
+// Netty's flight recorder events would slow down the start.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m -Xmx64m
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
+//JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
+//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
 //DEPS io.github.rollcall:rollcall:0.3.0
 //DEPS io.etcd:jetcd-core
@@ -18,7 +27,11 @@ import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.clustercron.ClusterCronService;
 import io.github.rollcall.clustercron.CronOptions;
 import io.github.rollcall.clustercron.HealthCache;
+import io.github.rollcall.clustercron.JobCommands;
+import io.github.rollcall.clustercron.JobCommands.HistoryFormat;
+import io.github.rollcall.clustercron.JobCommands.ListFormat;
 import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.Log;
@@ -31,28 +44,31 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 
 @Command(
         name = "clustercron",
         header = "Runs a cron job on one healthy node of a load balancer.",
+        customSynopsis = {
+            "clustercron [OPTIONS] elb|alb|nlb NAME [COMMAND...]",
+            "       clustercron jobs|history|pause|resume|forget [OPTIONS] [JOB]"
+        },
         description = {
-            "",
-            "Every node's cron starts it at the same time; the node that is first among those in service, the master,"
-                    + " runs COMMAND and exits with its code. On every other node the exit code is 1. Without COMMAND"
-                    + " it is 0 on the master. A question that cannot be answered is 1 only with --on-error skip.",
-            ""
+            "%nStart it from the same crontab on every node. The master, which is the first healthy node in alphabetical"
+                    + " order, runs COMMAND and exits with its code. All other nodes exit with 1.",
+            "%nThe commands of the second form inspect and control the jobs in etcd. See 'clustercron jobs --help'.%n"
         },
         defaultValueProvider = CronOptions.Defaults.class,
         exitCodeList = {
-            "0:this node is master, without COMMAND",
-            "COMMAND's:this node is master: 127 not found, 126 not executable, 128+n ended by signal n",
-            "1:this node is not master, or the slot is taken",
-            "64, 65:usage; a malformed clustercron.ini",
-            "69, 75:AWS, etcd or the metadata service is away; throttled, a deadline passed",
+            "0:this node is the master, and there is no COMMAND",
+            "COMMAND's:this node ran COMMAND; 127 not found, 126 not executable, 128+n killed by signal n",
+            "1:not this node's turn: it is not the master, the slot is taken, an earlier run is going, or the job is paused",
+            "64, 65:invalid option; malformed clustercron.ini",
+            "69, 75:AWS, etcd or the metadata service is unreachable; throttled or too late",
             "70:internal error",
-            "77, 78:refused; no such load balancer",
-            "143, 130, 129:a signal came before COMMAND had started"
+            "77, 78:access denied; no such load balancer, or invalid configuration",
+            "143, 130, 129:a signal arrived before COMMAND started"
         },
         footer = "  55 23 * * *  root  clustercron -v -s elb web /usr/local/bin/backup")
 class ClusterCron extends Tool {
@@ -66,10 +82,10 @@ class ClusterCron extends Tool {
 
     @Option(
             names = {"-c", "--cache"},
-            description = "Ask AWS once for all runs within a minute (see clustercron.ini).")
+            description = "Share one AWS response among the runs of a minute (see clustercron.ini).")
     private boolean caching;
 
-    @Option(names = "--explain", description = "Print the nodes, their states, the choice and why; run nothing.")
+    @Option(names = "--explain", description = "Print the nodes, their health and the master. Run nothing.")
     private boolean explain;
 
     @Mixin
@@ -86,11 +102,19 @@ class ClusterCron extends Tool {
     }
 
     public static void main(String... args) {
-        // A cached answer does without AWS. What comes after the type may be the job's own -c.
-        if (Stream.of(args).takeWhile(w -> !w.matches("elb|alb|nlb")).noneMatch(List.of("-c", "--cache")::contains)) {
+        // A cached response and the subcommands need no AWS client. A -c after the type belongs to the job.
+        List<String> options =
+                Stream.of(args).takeWhile(w -> !w.matches("elb|alb|nlb")).toList();
+        if (options.size() < args.length && !options.contains("-c") && !options.contains("--cache")) {
             AwsClients.prepare(ElasticLoadBalancingClient::builder);
         }
         Tool.main(new ClusterCron(), args);
+    }
+
+    @Override
+    public Tool commandFor(String... args) {
+        List<String> names = List.of("jobs", "history", "pause", "resume", "forget");
+        return CronOptions.namesSubcommand(ClusterCron::new, names, args) ? new Control() : this;
     }
 
     @Override
@@ -111,5 +135,111 @@ class ClusterCron extends Tool {
 
     private List<MemberHealth> cached(String region, Supplier<List<MemberHealth>> health) {
         return new HealthCache(environment()).get(job.cacheEntry(region), health);
+    }
+
+    /** The subcommands have their own root, so that the start of a job does not pay for them. */
+    @Command(
+            name = "clustercron",
+            subcommands = {Jobs.class, History.class, Pause.class, Resume.class, Forget.class})
+    static class Control extends Tool {
+        @Override
+        public Integer call() {
+            throw usage("expected a command");
+        }
+    }
+
+    @Command(
+            name = "jobs",
+            header = "Prints the last run, the last success and the state of every job in etcd.",
+            footer = "  clustercron jobs --json",
+            exitCodeList = {
+                "0:success",
+                "2:a job is failed, lost or overdue",
+                "64, 65:invalid option; malformed value in etcd",
+                "69, 75:etcd is unreachable or has no leader",
+                "70:internal error",
+                "77, 78:access denied; invalid configuration"
+            })
+    static class Jobs extends Subcommand {
+        @Option(names = "--json", description = "Print JSON.")
+        private boolean json;
+
+        @Option(names = "--prometheus", description = "Print metrics for the node exporter's textfile collector.")
+        private boolean prometheus;
+
+        @Override
+        int run(JobCommands commands) {
+            check(!json || !prometheus, "--json and --prometheus cannot be combined");
+            return commands.jobs(json ? ListFormat.JSON : prometheus ? ListFormat.PROMETHEUS : ListFormat.TABLE);
+        }
+    }
+
+    @Command(name = "history", header = "Prints a job's last 50 runs and the most recent output that was kept.")
+    static class History extends OfJob {
+        @Option(names = "--json", description = "Print JSON, with the output of every run.")
+        private boolean json;
+
+        @Option(
+                names = {"-o", "--output"},
+                description = "Print the output of every run.")
+        private boolean output;
+
+        @Override
+        int run(JobCommands commands) {
+            HistoryFormat table = output ? HistoryFormat.TABLE_AND_ALL_OUTPUT : HistoryFormat.TABLE;
+            return commands.history(job, json ? HistoryFormat.JSON : table);
+        }
+    }
+
+    @Command(name = "pause", header = "Stops all nodes from starting a job. A run that is going continues.")
+    static class Pause extends OfJob {
+        @Override
+        int run(JobCommands commands) {
+            return commands.pause(job);
+        }
+    }
+
+    @Command(name = "resume", header = "Lets the nodes start a paused job again.")
+    static class Resume extends OfJob {
+        @Override
+        int run(JobCommands commands) {
+            return commands.resume(job);
+        }
+    }
+
+    @Command(name = "forget", header = "Deletes the history and the pause of a retired job.")
+    static class Forget extends OfJob {
+        @Override
+        int run(JobCommands commands) {
+            return commands.forget(job);
+        }
+    }
+
+    @Command(
+            footer = "  clustercron ${COMMAND-NAME} report",
+            exitCodeList = {
+                "0:success",
+                "64, 65:invalid option; malformed value in etcd",
+                "69, 75:etcd is unreachable or has no leader",
+                "70:internal error",
+                "77, 78:access denied; no such job, or invalid configuration"
+            })
+    abstract static class OfJob extends Subcommand {
+        @Parameters(paramLabel = "JOB", description = "The job's name, as 'clustercron jobs' prints it.")
+        String job;
+    }
+
+    abstract static class Subcommand extends Tool {
+        @Mixin
+        private EtcdOptions etcd;
+
+        abstract int run(JobCommands commands);
+
+        @Override
+        public Integer call() {
+            try (EtcdConnection connection = etcd.connect(Duration.ofSeconds(5))) {
+                return run(new JobCommands(connection, System.out));
+            }
+        }
     }
 }

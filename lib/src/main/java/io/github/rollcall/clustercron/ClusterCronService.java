@@ -1,13 +1,17 @@
 package io.github.rollcall.clustercron;
 
+import io.github.rollcall.clustercron.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.CronOptions.OnError;
+import io.github.rollcall.clustercron.ElectionResult.Elected;
+import io.github.rollcall.clustercron.ElectionResult.InDoubt;
+import io.github.rollcall.clustercron.ElectionResult.NotElected;
+import io.github.rollcall.clustercron.ElectionResult.Unavailable;
+import io.github.rollcall.clustercron.ElectionResult.Undecided;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.TextTable;
@@ -15,48 +19,46 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * One start of a job by this node's cron: is this node master ({@link MasterElection}), has it the slot ({@link
- * SlotClaim}), then run ({@link CommandRunner}). Not thread-safe; for one run.
+ * Handles one start of a job by this node's cron. It elects the master and, if it is this node's turn, runs the command. A job
+ * that uses etcd also takes its slot and its lock, and records the run. Not thread-safe; create one instance per run.
  */
+@NullMarked
 public final class ClusterCronService {
-    /** The exit code of a node whose turn it is not. */
     private static final int NOT_ITS_TURN = 1;
 
     /**
-     * All nodes of a fleet ask in the same second, and AWS answers some 40 calls at once and 10 a second. Those that it throttles
-     * ask again within this time, which ends before the next run of a job that runs each minute.
+     * All nodes call AWS in the same second, and AWS allows a burst of about 40 calls and then 10 per second. Throttled nodes
+     * retry for this long, which ends before the next start of a job that runs every minute.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(50);
-
-    private static final RetryPolicies RETRY = new RetryPolicies(Duration.ofSeconds(5), Duration.ofSeconds(20));
+    private static final Duration RETRY_ELECTION_FOR = Duration.ofSeconds(50);
 
     private final CronOptions options;
     private final String loadBalancer;
     private final Supplier<InstanceIdentity> identity;
-    private final Supplier<List<MemberHealth>> health;
+    private final Elector elector;
     private final Supplier<EtcdConnection> etcd;
-    /** By the clock that this node's cron goes by. */
+    /** The start by this node's clock, which is also the clock of its cron. */
     private final Instant start = Instant.now();
-    /** Null without {@code --slot}. */
-    private final CronSlot slot;
 
+    private final Optional<CronSlot> slot;
     private final Shutdown shutdown;
     private final CommandRunner command;
-    private String instance = "an unknown instance";
-    /** By AWS's last answer, also one that has the master's health in doubt; null before. */
-    private MasterElection election;
-
+    private final RunListener listener;
     private final Log log = Log.of("clustercron");
 
     /**
-     * @param health the members', from AWS or a {@link HealthCache}
-     * @param etcd called only where a slot is asked for
-     * @throws RollcallException usage, where the options do not go together
+     * Creates the service for a job that starts now.
+     *
+     * @param health returns the health of the members, from AWS or from a {@link HealthCache}
+     * @param etcd is called only if the job uses etcd and this node may run it
+     * @throws RollcallException with {@link ExitCode#USAGE} if the options are invalid
      */
     public ClusterCronService(
             CronOptions options,
@@ -66,154 +68,182 @@ public final class ClusterCronService {
             Shutdown shutdown) {
         options.check();
         this.options = options;
-        loadBalancer = options.loadBalancer();
         this.identity = identity;
-        this.health = health;
         this.etcd = etcd;
         this.shutdown = shutdown;
-        slot = options.slot == null ? null : CronSlot.at(start, options.job(), options.slot);
-        // Later it might run twice.
-        Instant latestStart = slot == null ? Instant.MAX : slot.latestStart();
-        command = new CommandRunner(options.command(), options.output, options.timeout, latestStart, shutdown);
+        loadBalancer = options.loadBalancer();
+        elector = new Elector(loadBalancer, health, options.spread, shutdown);
+        slot = options.slotAt(start);
+        listener = options.listener();
+        command = new CommandRunner(options, slot, shutdown);
     }
 
     /**
-     * Runs the command if it is this node's turn; logs errors. @return its exit code, or 0, 1 or the error's
-     * @throws RollcallException for a mistake in the options or in clustercron.ini
+     * Runs the command if it is this node's turn. Failures of AWS and etcd are logged and handled as {@code --on-error} says.
+     *
+     * @return the command's exit code, 1 if it is not this node's turn, or the exit code of a failure
+     * @throws RollcallException if the options or {@code clustercron.ini} are invalid
      */
     public int run() {
-        try {
-            elect(PATIENCE);
-        } catch (RollcallException e) {
-            // Where it is the master's health that is in doubt, this node's is not.
-            boolean mayStandBy = options.grace != null && election != null && election.isEligible();
-            if (!mayStandBy || options.onError == OnError.run || shutdown.isRequested()) {
-                return unanswered(e, this::runAsMaster);
+        try (listener) {
+            InstanceIdentity self;
+            try {
+                self = identity.get();
+            } catch (RollcallException e) {
+                return onError(e, () -> runAsMaster("an unknown instance"));
             }
-            log.warn(e.getMessage() + "; standing by (--grace)");
+            return act(self, elector.elect(self, RETRY_ELECTION_FOR));
         }
+    }
+
+    private int act(InstanceIdentity self, ElectionResult result) {
         if (shutdown.isRequested()) {
             return command.stopped();
         }
-        report();
-        if (election.isMaster()) {
-            return runAsMaster();
+        if (result instanceof Elected elected) {
+            report(self, elected.election());
+            return runAsMaster(self.id());
         }
-        // Where no node is in service, as in a deployment, one that is when the grace is over takes the slot.
-        if (options.grace == null || election.master() != null && !election.isEligible()) {
+        if (result instanceof NotElected lost) {
+            MasterElection election = lost.election();
+            report(self, election);
+            // If no member is in service, as during a deployment, this node may be in service when the grace period
+            // ends.
+            return election.isEligible() || election.master() == null ? standBy(self, election) : NOT_ITS_TURN;
+        }
+        if (result instanceof InDoubt doubt && mayStandBy(doubt)) {
+            log.warn(doubt.failure().getMessage() + "; standing by (--grace)");
+            report(self, doubt.election());
+            return standBy(self, doubt.election());
+        }
+        return onError(((Undecided) result).failure(), () -> runAsMaster(self.id()));
+    }
+
+    /** Only the master's health is in doubt, so a node that is in service can take the slot after the grace period. */
+    private boolean mayStandBy(InDoubt doubt) {
+        return options.grace != null
+                && options.onError != OnError.run
+                && doubt.election().isEligible();
+    }
+
+    /**
+     * Applies {@code --on-error} to a failure of AWS or etcd.
+     *
+     * @param run what {@code --on-error run} does
+     */
+    private int onError(RollcallException failure, IntSupplier run) {
+        if (shutdown.isRequested()) {
+            return command.stopped();
+        }
+        if (failure.exit() == ExitCode.USAGE || failure.exit() == ExitCode.DATA) {
+            // Every node has the same mistake, so --on-error would run the job on all nodes or on none.
+            throw failure;
+        }
+        log.trace(failure);
+        log.error(failure.getMessage()
+                + (options.onError == OnError.fail ? "" : " (--on-error " + options.onError + ")"));
+        return switch (options.onError) {
+            case skip -> NOT_ITS_TURN;
+            case run -> run.getAsInt();
+            case fail -> failure.exit();
+        };
+    }
+
+    private int runAsMaster(String instance) {
+        IntSupplier withoutEtcd = () -> runCommand(() -> true).exit();
+        return options.usesEtcd() ? runWithEtcd(instance, Turn.NOW, withoutEtcd) : withoutEtcd.getAsInt();
+    }
+
+    /** With {@code --grace}, waits and then takes the slot if it is still free. */
+    private int standBy(InstanceIdentity self, MasterElection election) {
+        if (options.grace == null) {
             return NOT_ITS_TURN;
         }
-        return runInSlot(start.plus(options.grace), this::isEligibleNow, () -> {
+        Turn afterGrace = new Turn(start.plus(options.grace), () -> isEligibleNow(self, election));
+        return runWithEtcd(self.id(), afterGrace, () -> {
             log.error("not run: this node is not master");
             return NOT_ITS_TURN;
         });
     }
 
-    /** The exit code where AWS or etcd gives no answer. @param run what {@code --on-error run} does then */
-    private int unanswered(RollcallException e, IntSupplier run) {
-        if (shutdown.isRequested()) {
-            return command.stopped();
+    private int runWithEtcd(String instance, Turn turn, IntSupplier withoutEtcd) {
+        try (EtcdConnection connection = etcd.get()) {
+            return new CoordinatedRun(connection, options, slot, instance, shutdown)
+                    .run(turn, this::runCommand)
+                    .map(RunResult::exit)
+                    .orElseGet(() -> shutdown.isRequested() ? command.stopped() : NOT_ITS_TURN);
+        } catch (RollcallException e) {
+            return onError(e, withoutEtcd);
         }
-        if (e.exit() == ExitCode.USAGE || e.exit() == ExitCode.DATA) {
-            // A mistake in options or clustercron.ini is no missing answer: each node would run the job, or none.
-            throw e;
-        }
-        log.trace(e);
-        log.error(e.getMessage() + (options.onError == OnError.fail ? "" : " (--on-error " + options.onError + ")"));
-        return switch (options.onError) {
-            case skip -> NOT_ITS_TURN;
-            case run -> run.getAsInt();
-            case fail -> e.exit();
-        };
     }
 
-    private int runAsMaster() {
-        return slot == null ? command.run() : runInSlot(Instant.EPOCH, () -> true, command::run);
+    private RunResult runCommand(BooleanSupplier mayRetry) {
+        listener.starting();
+        RunResult result = command.run(mayRetry);
+        listener.finished(result);
+        return result;
     }
 
     /**
-     * @param opensAt from when on this node may take the slot; until then it stands by, and goes once another has it
-     * @param isEligible whether this node may take it still; asked right before
-     * @param withoutEtcd what {@code --on-error run} does where there is no answer, before the command has begun
+     * Returns true if this node may take a slot that the master has left free.
+     *
+     * @param earlier the election at the start
+     * @throws RollcallException if this node's health is unknown
      */
-    private int runInSlot(Instant opensAt, BooleanSupplier isEligible, IntSupplier withoutEtcd) {
-        try (EtcdConnection connection = etcd.get();
-                SlotClaim claim = new SlotClaim(connection, slot, instance, shutdown)) {
-            boolean isOurs = claim.isFreeUntil(opensAt) && isEligible.getAsBoolean() && claim.claim();
-            return isOurs ? claim.run(command) : shutdown.isRequested() ? command.stopped() : NOT_ITS_TURN;
-        } catch (RollcallException e) {
-            return unanswered(e, withoutEtcd);
-        }
-    }
-
-    /** Whether this node may take a slot that the master has not taken. */
-    private boolean isEligibleNow() {
-        boolean wasEligible = election.isEligible();
-        try {
-            // One that was in service need not wait for an answer: the slot may be over by then.
-            elect(wasEligible ? Duration.ZERO : PATIENCE);
-        } catch (RollcallException e) {
-            boolean isKnown = wasEligible || election.isEligible();
-            if (!isKnown || !election.mayBeInService() || !e.isTransient()) {
-                throw e;
+    private boolean isEligibleNow(InstanceIdentity self, MasterElection earlier) {
+        // A node that was in service does not retry, because the slot could end in the meantime.
+        ElectionResult result = elector.elect(self, earlier.isEligible() ? Duration.ZERO : RETRY_ELECTION_FOR);
+        MasterElection latest = electionOf(result).orElse(earlier);
+        if (result instanceof Undecided undecided) {
+            boolean wasInService = earlier.isEligible() || latest.isEligible();
+            if (!wasInService
+                    || !latest.mayBeInService()
+                    || !undecided.failure().isTransient()) {
+                throw undecided.failure();
             }
-            log.warn(e.getMessage() + "; assuming last known state: in service");
+            log.warn(undecided.failure().getMessage() + "; assuming last known state: in service");
             return true;
         }
-        if (!election.isEligible()) {
-            log.info("left to a healthy node: this one is not in service");
+        if (!latest.isEligible()) {
+            log.info("not run: this node is not in service");
         }
-        return election.isEligible();
+        return latest.isEligible();
     }
 
-    // --- who is master
-
-    /** @param patience with an AWS that throttles, or cannot tell the health of the one that may be master */
-    private void elect(Duration patience) {
-        InstanceIdentity self = identity.get();
-        instance = self.id();
-        long giveUpAt = shutdown.nanoTime() + patience.toNanos();
-        try {
-            RETRY.retry(
-                    f -> f.exit() == ExitCode.TEMPORARY,
-                    pause -> giveUpAt - shutdown.nanoTime() > pause.toNanos() && shutdown.sleepUnlessStopped(pause),
-                    new OutageLog(Log.of(loadBalancer)),
-                    () -> {
-                        election = MasterElection.of(health.get(), self, options.spread);
-                        return election.certain();
-                    });
-        } catch (RollcallException e) {
-            throw new RollcallException(e.exit(), loadBalancer + ": " + e.getMessage(), e);
+    private static Optional<MasterElection> electionOf(ElectionResult result) {
+        if (result instanceof Elected elected) {
+            return Optional.of(elected.election());
         }
+        if (result instanceof NotElected lost) {
+            return Optional.of(lost.election());
+        }
+        return result instanceof InDoubt doubt ? Optional.of(doubt.election()) : Optional.empty();
     }
 
-    private void report() {
+    private void report(InstanceIdentity self, MasterElection election) {
         Log of = Log.of(loadBalancer);
         if (election.master() == null) {
             of.error(election.summary());
         } else if (election.self() == null) {
-            of.error("this instance is not a member", "id", instance, "master", election.master());
+            of.error("this instance is not a member", "id", self.id(), "master", election.master());
         } else {
-            String isOrNot = election.isMaster() ? "is" : "is not";
-            Object[] why = {"master", election.master(), "rule", election.rule(), "self", election.self()};
-            of.info("this instance " + isOrNot + " master", why);
+            String event = election.isMaster() ? "this instance is master" : "this instance is not master";
+            of.info(event, "master", election.master(), "rule", election.rule(), "self", election.self());
         }
     }
 
     /**
-     * Prints the members, their states, the choice and why. Runs nothing.
-     * @return the exit code, as without a command @throws RollcallException where AWS gives no answer
+     * Prints the members, their states, the master and the rule that chose it. It runs nothing and does not contact etcd.
+     *
+     * @return 0 if this node is the master, and otherwise 1
+     * @throws RollcallException if the master cannot be determined
      */
     public int explain(PrintStream out) {
-        RollcallException doubt = null;
-        try {
-            elect(Duration.ZERO);
-        } catch (RollcallException e) {
-            if (election == null) {
-                throw e;
-            }
-            doubt = e;
+        ElectionResult result = elector.elect(identity.get(), Duration.ZERO);
+        if (result instanceof Unavailable unavailable) {
+            throw unavailable.failure();
         }
+        MasterElection election = electionOf(result).orElseThrow();
         TextTable table = new TextTable("MEMBER", "STATE", "AWS SAYS", "CHOSEN", "THIS");
         for (MemberHealth health : election.members()) {
             String id = health.member().id();
@@ -221,12 +251,12 @@ public final class ClusterCronService {
                     health.member().toString(),
                     health.state().words(),
                     health.words(),
-                    id.equals(election.master()) ? "master" : null,
-                    id.equals(election.self()) ? "this instance" : null);
+                    id.equals(election.master()) ? "master" : "",
+                    id.equals(election.self()) ? "this instance" : "");
         }
         out.print(table);
-        if (doubt != null) {
-            throw doubt;
+        if (result instanceof InDoubt doubt) {
+            throw doubt.failure();
         }
         out.println(election.summary());
         if (election.self() == null) {

@@ -9,7 +9,6 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -18,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -29,12 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What AWS said last of each load balancer, in a file, for all runs of one user. They go one at a time, so that
@@ -52,7 +49,6 @@ public final class HealthCache {
     private static final int LARGEST_FILE = 4 * 1024 * 1024;
     private static final long MINUTE = Duration.ofMinutes(1).toMillis();
     private static final Duration LOCK_POLL = Duration.ofMillis(50);
-    private static final int ALL_WRITE = 0002;
 
     /**
      * The file. The original clustercron may read it, too, after a rollback for example, and crash on what it does not know. For it
@@ -64,71 +60,18 @@ public final class HealthCache {
     private record Answer(long time, List<MemberHealth> members) {}
 
     private final Path file;
-    /** Named by the operator: it may be any file, and one that is no cache is not overwritten. */
-    private final boolean configured;
-
-    private final Duration expiry;
-    /** How long to wait for another run that asks AWS. */
-    private final Duration patience;
-
+    private final CacheSettings settings;
     private final Log log = Log.of("cache");
 
     /**
-     * The cache that {@code /etc/clustercron.ini} and {@code ~/.clustercron.ini} describe.
-     * @param variables the process's environment @throws RollcallException malformed, where an option's value is
+     * Opens the cache that {@code /etc/clustercron.ini} and {@code ~/.clustercron.ini} describe.
+     *
+     * @param variables the process's environment
+     * @throws RollcallException with {@link ExitCode#DATA} if one of these files is malformed or too large
      */
     public HealthCache(Map<String, String> variables) {
-        Path home = absolute(variables.get("HOME")).orElse(Path.of(System.getProperty("user.home")));
-        // The only section of the original's ini file is [cache], so that it reads like a file of properties.
-        Properties ini = new Properties();
-        load(ini, Path.of("/etc/clustercron.ini"));
-        load(ini, home.resolve(".clustercron.ini"));
-        Path caches = absolute(variables.get("XDG_CACHE_HOME")).orElse(home.resolve(".cache"));
-        configured = ini.containsKey("filename");
-        String usual = caches + "/rollcall/clustercron_cache.json";
-        file = option(ini, "filename", usual, name -> home.resolve(name.replaceFirst("^~/", "")));
-        expiry = option(ini, "expire_time", "59", Durations::parse);
-        // The original tried once a second.
-        patience = option(ini, "max_iter", "20", Durations::parse);
-    }
-
-    private static Optional<Path> absolute(String folder) {
-        return folder != null && folder.startsWith("/") ? Optional.of(Path.of(folder)) : Optional.empty();
-    }
-
-    private void load(Properties ini, Path file) {
-        try {
-            checkOwner(file);
-            // A backslash is no escape there.
-            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\\", "\\\\");
-            ini.load(new StringReader(text));
-        } catch (NoSuchFileException absent) {
-            // As usual.
-        } catch (IOException e) {
-            // HOME may be another user's, as of a crontab that sets it; without the file the job can still run. That of
-            // a system user may be /dev/null.
-            if (Files.isDirectory(file.getParent()) || !Files.exists(file.getParent())) {
-                log.error(file + " is ignored: " + RollcallException.reason(e));
-            }
-        }
-    }
-
-    private static <T> T option(Properties ini, String name, String otherwise, Function<String, T> parse) {
-        String value = ini.getProperty(name, otherwise).strip();
-        try {
-            return parse.apply(value);
-        } catch (IllegalArgumentException e) {
-            throw new RollcallException(
-                    ExitCode.DATA, "clustercron.ini has " + name + " = " + value + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** For root's cron: what another user has written must not decide which file is written, or whether a job runs. */
-    private static void checkOwner(Path file, LinkOption... links) throws IOException {
-        Map<String, Object> is = Files.readAttributes(file, "unix:uid,mode", links);
-        Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-        check(List.of(0, user).contains(is.get("uid")), file, "belongs to another user");
-        check(((int) is.get("mode") & ALL_WRITE) == 0, file, "can be written to by others");
+        settings = CacheSettings.read(variables);
+        file = settings.file();
     }
 
     private static void check(boolean isUsable, Path file, String otherwise) throws IOException {
@@ -173,12 +116,12 @@ public final class HealthCache {
     }
 
     private FileLock lock(FileChannel channel) throws IOException {
-        checkOwner(file, LinkOption.NOFOLLOW_LINKS);
-        long deadline = System.nanoTime() + patience.toNanos();
+        FileTrust.check(file, LinkOption.NOFOLLOW_LINKS);
+        long deadline = System.nanoTime() + settings.lockTimeout().toNanos();
         FileLock lock = channel.tryLock();
         while (lock == null) {
             boolean isInTime = deadline - System.nanoTime() > 0;
-            check(isInTime, file, "is locked by another run for " + Durations.format(patience));
+            check(isInTime, file, "is still locked by another run after " + Durations.format(settings.lockTimeout()));
             LockSupport.parkNanos(LOCK_POLL.toNanos());
             lock = channel.tryLock();
         }
@@ -187,6 +130,7 @@ public final class HealthCache {
 
     /** The answers that still count; none where the file is damaged, as by a run that was killed while it wrote. */
     private Map<String, Answer> read(FileChannel channel, long now) throws IOException {
+        check(channel.size() <= LARGEST_FILE, file, "is larger than the limit of 4 MiB; delete it");
         InputStream in = Channels.newInputStream(channel.position(0));
         String text = new String(in.readNBytes(LARGEST_FILE), StandardCharsets.UTF_8);
         if (text.isEmpty()) {
@@ -194,32 +138,35 @@ public final class HealthCache {
             write(channel, Map.of());
             return new TreeMap<>();
         }
-        check(!configured || text.startsWith("{"), file, "is not clustercron's cache");
+        check(!settings.isNamed() || text.startsWith("{"), file, "is not clustercron's cache");
         try {
             // The original's own file has no entries, nor has that of an earlier version.
             String entries = Optional.ofNullable(GSON.fromJson(text, Content.class).entries)
                     .orElse("{}");
             Map<String, Answer> answers = GSON.fromJson(entries, ANSWERS);
             // Kept for less than a minute it serves the runs of one minute, however late in that AWS was asked.
+            Duration expiry = settings.expiry();
             long minute = expiry.toMillis() < MINUTE ? now - now % MINUTE : 0;
             // One from the future is that of a clock that was set back.
             answers.values()
                     .removeIf(kept -> kept.time > now || kept.time < minute || now - kept.time >= expiry.toMillis());
             answers.values()
                     .forEach(kept -> kept.members.forEach(
-                            m -> Objects.requireNonNull(m.member().id())));
+                            m -> Stream.of(m.member().id(), m.state()).forEach(Objects::requireNonNull)));
             return answers;
         } catch (RuntimeException e) {
-            log.error(file + " is damaged; asking AWS and replacing what is in it");
+            log.error(file + " is damaged; replacing it with a new response from AWS");
             log.trace(e);
             write(channel, Map.of());
             return new TreeMap<>();
         }
     }
 
-    private static void write(FileChannel channel, Map<String, Answer> answers) throws IOException {
+    private void write(FileChannel channel, Map<String, Answer> answers) throws IOException {
         String text = GSON.toJson(new Content(false, "1970-01-01T00:00:00.000000", GSON.toJson(answers)));
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        check(bytes.length <= LARGEST_FILE, file, "would be larger than the limit of 4 MiB");
         channel.truncate(0);
-        channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+        channel.write(ByteBuffer.wrap(bytes), 0);
     }
 }

@@ -9,6 +9,7 @@ import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -26,9 +27,10 @@ import java.util.function.Predicate;
 public record MasterElection(List<MemberHealth> members, String master, String self, String rule) {
     private static final Predicate<MemberHealth> IN_SERVICE = h -> h.state() == State.IN_SERVICE;
 
-    /** May be healthy: a classic load balancer's transient error. A target group's {@code unavailable} can last. */
-    private static final Predicate<MemberHealth> IN_DOUBT =
-            h -> h.state() == State.UNKNOWN && "Unknown".equals(h.word());
+    /** A transient error of AWS hides the health. A target without health checks is {@code unavailable} too, but permanently. */
+    private static final Predicate<MemberHealth> IN_DOUBT = h -> h.state() == State.UNKNOWN
+            && ("Unknown".equals(h.word())
+                    || ("unavailable".equals(h.word()) && !h.words().contains("Target.HealthCheckDisabled")));
 
     /**
      * Chooses the master of members in any order.
@@ -84,7 +86,7 @@ public record MasterElection(List<MemberHealth> members, String master, String s
         if (!isComparable) {
             throw new RollcallException(
                     ExitCode.CONFIG,
-                    "cannot compare this instance with its targets: for addresses, give a --private-ip like theirs");
+                    "cannot find this instance among the targets: set --private-ip to its address in their IP version");
         }
         return null;
     }
@@ -95,11 +97,19 @@ public record MasterElection(List<MemberHealth> members, String master, String s
      * @throws RollcallException temporary while the load balancer cannot tell whether the chosen one is healthy
      */
     public MasterElection certain() {
-        if (master != null && !has(master, IN_SERVICE)) {
-            throw new RollcallException(
-                    ExitCode.TEMPORARY, master + " may be master, and AWS cannot tell its health for the moment");
+        Optional<RollcallException> doubt = doubt();
+        if (doubt.isPresent()) {
+            throw doubt.get();
         }
         return this;
+    }
+
+    /** Returns a temporary failure if AWS cannot determine the health of the chosen member. */
+    Optional<RollcallException> doubt() {
+        return master == null || has(master, IN_SERVICE)
+                ? Optional.empty()
+                : Optional.of(new RollcallException(
+                        ExitCode.TEMPORARY, master + " may be master, but AWS cannot determine its health right now"));
     }
 
     /** Whether this instance is the chosen one, and in service. */

@@ -65,6 +65,13 @@ public final class EtcdTransaction {
         return this;
     }
 
+    /** Deletes all keys that begin with {@code prefix}, which must not be empty. */
+    public EtcdTransaction deleteAll(String prefix) {
+        operations.add(
+                Op.delete(bytes(prefix), DeleteOption.builder().isPrefix(true).build()));
+        return this;
+    }
+
     /** Does another transaction within this one, on its own conditions. */
     public EtcdTransaction then(EtcdTransaction nested) {
         operations.add(Op.txn(

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,14 +80,21 @@ class SlotClaimTest {
         assertThat(ours.claim()).isTrue();
         assertOutlivesAnySkew();
 
-        assertThat(ours.run(command())).isZero();
+        assertThat(run(command())).isZero();
 
         assertOutlivesAnySkew();
     }
 
     /** Without words there is nothing to run. */
     private CommandRunner command(String... words) {
-        return new CommandRunner(List.of(words), false, null, Instant.MAX, shutdown);
+        String[] line = Stream.concat(Stream.of("elb", "web"), Stream.of(words)).toArray(String[]::new);
+        return new CommandRunner(ThrottledFleetTest.options(line), Optional.empty(), shutdown);
+    }
+
+    private int run(CommandRunner command) {
+        RunResult result = ours.run(() -> command.run(() -> true));
+        ours.recordEnd(result, EtcdRetry.despiteSignals());
+        return result.exit();
     }
 
     private String kept() {
@@ -100,10 +109,10 @@ class SlotClaimTest {
     @Test
     void oneThatIsGivenBackIsFreeAtOnce() {
         assertThat(ours.claim()).isTrue();
-        ours.close();
+        ours.releaseIfUnused(EtcdRetry.despiteSignals());
 
         assertThat(theirs.claim()).isTrue();
-        ours.close();
+        ours.releaseIfUnused(EtcdRetry.despiteSignals());
         assertThat(theirs.isFreeUntil(Instant.EPOCH))
                 .as("nobody gives back what is another's")
                 .isFalse();
@@ -114,8 +123,8 @@ class SlotClaimTest {
         CommandRunner broken = null;
         assertThat(ours.claim()).isTrue();
 
-        assertThatThrownBy(() -> ours.run(broken)).isInstanceOf(NullPointerException.class);
-        ours.close();
+        assertThatThrownBy(() -> run(broken)).isInstanceOf(NullPointerException.class);
+        ours.releaseIfUnused(EtcdRetry.despiteSignals());
 
         assertThat(theirs.claim()).isFalse();
     }
@@ -134,7 +143,7 @@ class SlotClaimTest {
 
         shutdown.broken();
 
-        assertThat(command.run()).isZero();
+        assertThat(command.run(() -> true).exit()).isZero();
     }
 
     /** As an operator does where a run hangs, so that another node runs the job. */
@@ -145,7 +154,7 @@ class SlotClaimTest {
         assertThat(theirs.claim()).isTrue();
         String another = kept();
 
-        assertThat(ours.run(command())).isZero();
+        assertThat(run(command())).isZero();
 
         assertThat(kept()).isEqualTo(another);
     }
@@ -176,7 +185,7 @@ class SlotClaimTest {
         assertThat(ours.claim()).isTrue();
         proxy.loseAnswer("lease/revoke").loseRequest("lease/revoke");
 
-        ours.close();
+        ours.releaseIfUnused(EtcdRetry.despiteSignals());
 
         assertThat(theirs.claim()).isTrue();
     }
@@ -201,7 +210,7 @@ class SlotClaimTest {
         assertThat(claim(etcd.url(), brief).claim())
                 .as("it may have started, as far as anybody can tell")
                 .isFalse();
-        ours.close();
+        ours.releaseIfUnused(EtcdRetry.despiteSignals());
         assertThat(claim(etcd.url(), brief).claim()).isTrue();
     }
 

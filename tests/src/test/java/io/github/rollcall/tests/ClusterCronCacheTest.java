@@ -121,8 +121,9 @@ class ClusterCronCacheTest extends ClusterCronScene {
     @CsvSource(
             delimiter = '|',
             value = {
-                "expire_time = soon | expire_time = soon: 'soon' is not a duration",
-                "filename = /a\u0000b | Nul character",
+                "expire_time = soon | expire_time is invalid: 'soon' is not a duration",
+                "filename = | filename is invalid: expected the name of a file",
+                "filename = \"/a | filename has a quote that does not enclose",
             })
     void anIniFileThatIsMalformedIsNamedWithTheOption(String line, String said) throws IOException {
         ini("[cache]", line);
@@ -130,7 +131,10 @@ class ClusterCronCacheTest extends ClusterCronScene {
         Run run = run(first, "--on-error", "run", "elb", web);
 
         assertThat(run.exit()).isEqualTo(65);
-        assertThat(run.err()).contains("clustercron.ini has ").contains(said).hasLineCount(1);
+        assertThat(run.err())
+                .contains("/.clustercron.ini, line 4: ")
+                .contains(said)
+                .hasLineCount(1);
     }
 
     @ParameterizedTest
@@ -324,6 +328,6 @@ class ClusterCronCacheTest extends ClusterCronScene {
                         .start())
                 .says("held");
 
-        assertAsks(1, "is locked by another run for 1s");
+        assertAsks(1, "is still locked by another run after 1s");
     }
 }

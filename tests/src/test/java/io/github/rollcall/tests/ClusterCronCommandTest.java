@@ -135,7 +135,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
         InProcess.Run run = on(first, "elb", web, job.toString()).run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(code);
-        assertThat(run.err()).contains(code == 0 ? "" : "/job' ended with 127: it, its interpreter");
+        assertThat(run.err()).contains(code == 0 ? "" : "/job' exited with 127: the command, its interpreter");
     }
 
     @Test
@@ -258,7 +258,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
         InProcess.Run run = here("sleep 300 & echo $! >" + file("grandchild") + "; wait", "--timeout", "5s");
 
         assertThat(run.exit()).isEqualTo(143);
-        assertThat(run.err()).isEqualTo("clustercron: error: 'sh' takes longer than 5s; ending it\n");
+        assertThat(run.err()).isEqualTo("clustercron: error: 'sh' timed out after 5s; stopping it\n");
         assertEnds(pid("grandchild"));
     }
 
@@ -287,7 +287,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
                 .args(asRoot.toString(), "--reuid=0", "--regid=0", "--clear-groups", "sh", "-c", job)
                 .start());
 
-        run.says("takes longer than 1s; ending it").signal("TERM");
+        run.says("timed out after 1s; stopping it").signal("TERM");
         assertThat(run.isAlive()).isTrue();
         Files.delete(goesOn);
 

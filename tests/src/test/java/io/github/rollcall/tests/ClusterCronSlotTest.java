@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
@@ -68,6 +70,12 @@ class ClusterCronSlotTest extends ClusterCronScene {
         return Files.exists(ran()) ? Files.readAllLines(ran()).size() : 0;
     }
 
+    private Map<String, String> slots() {
+        Map<String, String> keys = new TreeMap<>(etcd.all("/clustercron/"));
+        keys.keySet().removeIf(key -> key.startsWith("/clustercron/."));
+        return keys;
+    }
+
     private String kept() {
         var all = etcd.all("/clustercron/backup/");
         assertThat(all).as("the keys of the job").hasSizeLessThan(2);
@@ -88,10 +96,7 @@ class ClusterCronSlotTest extends ClusterCronScene {
                 .contains("\"instance\":\"" + first + "\"")
                 .contains("\"started\":\"20")
                 .contains("\"exit\":0");
-        assertThat(etcd.all("/clustercron/").keySet())
-                .singleElement()
-                .asString()
-                .matches("/clustercron/backup/20..-..-..T00:00:00Z");
+        assertThat(slots().keySet()).singleElement().asString().matches("/clustercron/backup/20..-..-..T00:00:00Z");
     }
 
     @Test
@@ -121,9 +126,8 @@ class ClusterCronSlotTest extends ClusterCronScene {
         assertThat(tool.args("/bin/echo", "secret").run().exit()).isEqualTo(1);
         assertThat(tool.args("/bin/echo", "other").run().exit()).isZero();
 
-        assertThat(etcd.all("/clustercron/")).hasSize(2).allSatisfy((key, value) -> assertThat(key + value)
-                .contains("/clustercron/echo-")
-                .doesNotContain("secret"));
+        assertThat(slots().keySet()).hasSize(2).allMatch(key -> key.startsWith("/clustercron/echo-"));
+        assertThat(etcd.all("/clustercron/").toString()).doesNotContain("secret");
     }
 
     @Test
@@ -217,7 +221,7 @@ class ClusterCronSlotTest extends ClusterCronScene {
         goesOutOfServiceOnceAsked(this.third);
         Run third = tool(this.third, "--grace", "1s").run();
         assertThat(third.exit()).as("it was healthy at first").isEqualTo(1);
-        assertThat(third.err()).contains("this one is not in service");
+        assertThat(third.err()).contains("this node is not in service");
         assertThat(timesRun()).isZero();
     }
 

@@ -299,7 +299,7 @@ class ClusterCronTest extends ClusterCronScene {
                 "--on-error panic elb web | --on-error",
                 "--slot 1s --job j elb web | --slot is 1s: expected at least 2s",
                 "--slot 1m elb web | --slot needs --job",
-                "--grace 5s elb web | --grace goes with --slot",
+                "--grace 5s elb web | --grace requires --slot",
                 "--job j elb web | --job goes with --slot",
                 "--slot 1m --grace 1m elb web true | --grace is 60s: expected less than --slot, 60s",
                 "--timeout 0 elb web true | --timeout is 0",

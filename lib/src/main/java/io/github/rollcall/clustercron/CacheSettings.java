@@ -1,0 +1,92 @@
+package io.github.rollcall.clustercron;
+
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.IniFile;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code [cache]} section of {@code /etc/clustercron.ini} and {@code ~/.clustercron.ini}. The user's file overrides the
+ * system's file setting by setting.
+ *
+ * @param isNamed true if {@code filename} names the file; such a file is not overwritten unless it looks like a cache
+ * @param expiry how long a response is used
+ * @param lockTimeout how long to wait for another run that is calling AWS
+ */
+@NullMarked
+record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockTimeout) {
+    /**
+     * Reads the files.
+     *
+     * @throws RollcallException with {@link ExitCode#DATA} if a file is malformed or too large
+     */
+    static CacheSettings read(Map<String, String> environment) {
+        Path home = absolute(environment.get("HOME")).orElse(Path.of(System.getProperty("user.home")));
+        List<IniFile> files = Stream.of(home.resolve(".clustercron.ini"), Path.of("/etc/clustercron.ini"))
+                .flatMap(file -> load(file).stream())
+                .toList();
+        Optional<Path> named = setting(files, "filename", name -> path(home, name));
+        Path caches = absolute(environment.get("XDG_CACHE_HOME")).orElse(home.resolve(".cache"));
+        return new CacheSettings(
+                named.orElse(caches.resolve("rollcall/clustercron_cache.json")),
+                named.isPresent(),
+                setting(files, "expire_time", Durations::parse).orElse(Duration.ofSeconds(59)),
+                // The original clustercron tried to take the lock once per second.
+                setting(files, "max_iter", Durations::parse).orElse(Duration.ofSeconds(20)));
+    }
+
+    private static Optional<Path> absolute(@Nullable String folder) {
+        return folder != null && folder.startsWith("/") ? Optional.of(Path.of(folder)) : Optional.empty();
+    }
+
+    private static Path path(Path home, String name) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("expected the name of a file");
+        }
+        return home.resolve(name.startsWith("~/") ? name.substring(2) : name);
+    }
+
+    private static Optional<IniFile> load(Path file) {
+        try {
+            FileTrust.check(file);
+            return Optional.of(IniFile.read(file));
+        } catch (NoSuchFileException absent) {
+            return Optional.empty();
+        } catch (IOException e) {
+            // A crontab can set HOME to another user's folder, and the job can run without the file. A system user's
+            // HOME may be /dev/null, which is not worth a message.
+            Path folder = file.resolveSibling("");
+            if (Files.isDirectory(folder) || !Files.exists(folder)) {
+                Log.of("cache").error(file + " is ignored: " + RollcallException.reason(e));
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static <T> Optional<T> setting(List<IniFile> files, String name, Function<String, T> parse) {
+        return files.stream()
+                .flatMap(file -> file.get("cache", name).stream())
+                .findFirst()
+                .map(setting -> {
+                    try {
+                        return parse.apply(setting.value());
+                    } catch (IllegalArgumentException e) {
+                        throw new RollcallException(
+                                ExitCode.DATA, setting.location() + " is invalid: " + e.getMessage(), e);
+                    }
+                });
+    }
+}
