@@ -6,8 +6,7 @@
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
-         child.project.url.inherit.append.path="false">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.github.rollcall</groupId>
@@ -16,7 +15,6 @@
   <packaging>pom</packaging>
   <name>Rollcall parent</name>
   <description>Small tools that keep the roll of an EC2 fleet.</description>
-  <url>https://github.com/rollcall/rollcall</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -26,16 +24,8 @@
   <developers>
     <developer>
       <name>The Rollcall maintainers</name>
-      <url>https://github.com/rollcall/rollcall</url>
     </developer>
   </developers>
-  <scm child.scm.connection.inherit.append.path="false"
-       child.scm.developerConnection.inherit.append.path="false"
-       child.scm.url.inherit.append.path="false">
-    <connection>scm:git:https://github.com/rollcall/rollcall.git</connection>
-    <developerConnection>scm:git:git@github.com:rollcall/rollcall.git</developerConnection>
-    <url>https://github.com/rollcall/rollcall</url>
-  </scm>
 
   <modules>
     <module>lib</module>

@@ -119,6 +119,12 @@
       <version>1.5.0</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>0.27.0</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Used by the library, which leaves them to the scripts. -->
     <dependency>
       <groupId>org.ow2.asm</groupId>
