@@ -1,0 +1,135 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+
+/** Servers on which the tools of any version run the same work, so that their interfaces and data can be compared. */
+final class Fleet implements AutoCloseable {
+    static final String KEYS = "/lbManager/alb/us-east-1/api/multiple/";
+
+    /** The slot is 50 years long, so a recorded slot is still the current one when a test reads it. */
+    static final String[] SLOT = {"--slot", "438000h", "--job", "report"};
+
+    final Moto moto = Moto.start();
+    final EtcdServer etcd = EtcdServer.start();
+    final String instance = moto.instance().instanceId();
+    final String container = Moto.name("app");
+    final Path home;
+
+    private final Function<String, ToolRunner> tools;
+    private final Deque<Runnable> cleanUp = new ArrayDeque<>();
+    private final Map<String, String> addresses = new TreeMap<>();
+    private final Map<String, Run> daemons = new TreeMap<>();
+
+    /**
+     * Starts the servers.
+     *
+     * @param tools returns the command that starts a tool, given its name
+     * @param home an empty folder for the tools' files
+     */
+    Fleet(Function<String, ToolRunner> tools, Path home) throws IOException {
+        this.tools = tools;
+        this.home = home;
+        Files.createDirectories(stateFolder());
+        Files.writeString(home.resolve(".clustercron.ini"), "[cache]\nfilename = " + cacheFile() + "\n");
+        moto.classic("web");
+        moto.elb.registerInstancesWithLoadBalancer(
+                r -> r.loadBalancerName("web").instances(i -> i.instanceId(instance)));
+        moto.classic("shop");
+        moto.targetGroup("api", TargetTypeEnum.IP);
+    }
+
+    Path stateFolder() {
+        return home.resolve("state");
+    }
+
+    Path cacheFile() {
+        return home.resolve("clustercron_cache.json");
+    }
+
+    ToolRunner tool(String name) {
+        return tools.apply(name)
+                .aws(moto.url())
+                .env("HOME", home.toString())
+                .env("STATE_DIRECTORY", stateFolder().toString())
+                .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
+    }
+
+    /** Runs clustercron on the only member of the load balancer, with a job that prints "ran". */
+    Run clustercron(String... options) {
+        return tool("clustercron")
+                .args("--instance-id", instance, "-o")
+                .args(options)
+                .args("elb", "web", "echo", "ran")
+                .run();
+    }
+
+    /** Starts the three daemons, and waits until each has done its work. */
+    void startDaemons() {
+        etcd.put(KEYS + "10.0.0.1:80", "");
+        start("lbmanager", tool("lbmanager").args("--policy", "owned", "--resync", "5s"));
+        start("elb-presence", tool("elb-presence").args("--elb", "shop", "--instance-id", instance));
+        startEtcdPresence();
+        daemons.values().forEach(daemon -> daemon.says("\"ready\""));
+        await().until(() -> !moto.targets("api").isEmpty());
+    }
+
+    /** Starts a container and etcd-presence, and waits until the container is published. */
+    void startEtcdPresence() {
+        DockerServer docker = DockerServer.shared();
+        docker.runContainer(container, "-p", "127.0.0.1::80", "-p", "127.0.0.1::53/udp");
+        cleanUp.push(() -> docker.docker("rm", "-f", container));
+        start(
+                        "etcd-presence",
+                        tool("etcd-presence").env("DOCKER_HOST", docker.host()).args("--container", container))
+                .says("\"ready\"");
+    }
+
+    private Run start(String name, ToolRunner tool) {
+        addresses.put(name, "127.0.0.1:" + Servers.freePort());
+        Run daemon =
+                tool.args("--log-format", "json", "--http", addresses.get(name)).start();
+        cleanUp.push(daemon::close);
+        daemons.put(name, daemon);
+        return daemon;
+    }
+
+    /** Adds what the running daemons serve and log, and what {@code lbmanager status --json} prints. */
+    void observe(Interfaces interfaces) throws IOException, InterruptedException {
+        for (Map.Entry<String, String> daemon : addresses.entrySet()) {
+            String name = daemon.getKey();
+            interfaces.addDaemon(name, daemon.getValue());
+            daemons.get(name)
+                    .err()
+                    .lines()
+                    .filter(line -> line.contains("\"ready\""))
+                    .forEach(line -> interfaces.addJson(name + " log", line));
+        }
+        Run status = tool("lbmanager").args("status", "--json").run();
+        assertThat(status.exit()).as("%s", status).isZero();
+        interfaces.addJson("lbmanager status --json", status.out());
+    }
+
+    @Override
+    public void close() {
+        cleanUp.forEach(Runnable::run);
+        etcd.close();
+        moto.close();
+    }
+}

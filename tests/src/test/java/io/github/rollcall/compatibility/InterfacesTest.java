@@ -1,0 +1,75 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Checks that every option, subcommand, metric, route and JSON field that a release had still exists. */
+class InterfacesTest {
+    private static final String COMMAND_LINE = ".* (option|subcommand) .*";
+    private static final Map<String, String> SCRIPTS = Map.of(
+            "elb-presence", "ElbPresence",
+            "lbmanager", "LbManager",
+            "etcd-presence", "EtcdPresence",
+            "etcd-aws-cluster", "EtcdAwsCluster",
+            "clustercron", "ClusterCron",
+            "install", "Install",
+            "publish", "Publish");
+
+    /** Returns the command that starts a tool of this checkout. */
+    static ToolRunner current(String tool) {
+        return ToolRunner.withoutJbang(SCRIPTS.get(tool));
+    }
+
+    @Test
+    void everyReleasedOptionAndSubcommandExists() throws IOException {
+        Interfaces now = new Interfaces();
+        SCRIPTS.keySet().forEach(tool -> now.addCommand(tool, new CommandLine(InProcess.tool(tool)).getCommandSpec()));
+        SortedSet<String> missing = released();
+        missing.removeIf(line -> !line.matches(COMMAND_LINE));
+        assertThat(missing).isNotEmpty();
+
+        missing.removeAll(now.lines());
+
+        assertThat(missing).as("released interfaces that are missing").isEmpty();
+    }
+
+    @Test
+    void everyReleasedMetricRouteAndJsonFieldExists(@TempDir Path home) throws IOException {
+        assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
+        SortedSet<String> missing = released();
+        missing.removeIf(line -> line.matches(COMMAND_LINE));
+        assertThat(missing).isNotEmpty();
+
+        try (Fleet fleet = new Fleet(InterfacesTest::current, home)) {
+            fleet.startDaemons();
+            Interfaces now = new Interfaces();
+            await().untilAsserted(() -> {
+                fleet.observe(now);
+                missing.removeAll(now.lines());
+                assertThat(missing).as("released interfaces that are missing").isEmpty();
+            });
+        }
+    }
+
+    private static SortedSet<String> released() throws IOException {
+        SortedSet<String> lines = new TreeSet<>();
+        for (Release release : Release.values()) {
+            lines.addAll(Files.readAllLines(release.recorded().resolve("interfaces.txt")));
+        }
+        return lines;
+    }
+}

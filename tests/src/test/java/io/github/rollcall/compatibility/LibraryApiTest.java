@@ -1,0 +1,112 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.tool.Tool;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares the library's public API with that of 0.2.0, using japicmp. */
+class LibraryApiTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void noPublicMemberOfTheLastReleaseIsRemovedOrChanged() throws Exception {
+        Path release = Release.V0_2_0.export(folder.resolve("release"));
+        Path before = compiled("before", sources(release.resolve("lib/src/main/java")));
+
+        assertThat(incompatibilities(before, library())).isEmpty();
+    }
+
+    @Test
+    void theScriptsOfTheLastReleaseCompileWithThisLibrary() throws IOException {
+        Path release = Release.V0_2_0.export(folder.resolve("release"));
+        List<Path> scripts = new ArrayList<>(sources(release.resolve("scripts")));
+        scripts.addAll(sources(release.resolve("examples/operator")));
+
+        assertThat(scripts).hasSize(11);
+        assertThatCode(() -> InProcess.compile(scripts, folder.resolve("classes")))
+                .doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "public interface Api {}",
+                "public interface Api { long size(); }",
+                "public interface Api { int size(); int more(); }",
+                "interface Api { int size(); }"
+            })
+    void anIncompatibleChangeIsReported(String changed) throws IOException {
+        assertThat(incompatibilities(api("before", "public interface Api { int size(); }"), api("after", changed)))
+                .contains("Api");
+    }
+
+    private Path api(String name, String source) throws IOException {
+        Path file = Files.createDirectories(folder.resolve(name + "-source")).resolve("Api.java");
+        return compiled(name, List.of(Files.writeString(file, source)));
+    }
+
+    /** Returns japicmp's report of the source and binary incompatibilities, or an empty string if there are none. */
+    private static String incompatibilities(Path before, Path after) {
+        JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
+        comparison.setAccessModifier(AccessModifier.PROTECTED);
+        comparison
+                .getClassPathEntries()
+                .addAll(List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
+                        .split(":")));
+        List<JApiClass> classes = new ArrayList<>(new JarArchiveComparator(comparison)
+                .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
+        assertThat(classes).as("compared classes").isNotEmpty();
+        classes.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        Options report = Options.newDefault();
+        report.setOutputOnlyModifications(true);
+        return classes.isEmpty() ? "" : new StdoutOutputGenerator(report, classes).generate();
+    }
+
+    private Path library() throws URISyntaxException {
+        Path location = Path.of(
+                Tool.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return Files.isDirectory(location) ? jar("library", location) : location;
+    }
+
+    private Path compiled(String name, List<Path> sources) {
+        InProcess.compile(sources, folder.resolve(name));
+        return jar(name, folder.resolve(name));
+    }
+
+    private Path jar(String name, Path classes) {
+        Path jar = folder.resolve(name + ".jar");
+        int exit = ToolProvider.findFirst("jar")
+                .orElseThrow()
+                .run(System.out, System.err, "--create", "--file", jar.toString(), "-C", classes.toString(), ".");
+        assertThat(exit).isZero();
+        return jar;
+    }
+
+    private static List<Path> sources(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList();
+        }
+    }
+}

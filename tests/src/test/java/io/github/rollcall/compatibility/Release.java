@@ -1,0 +1,51 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.ToolRunner;
+import java.nio.file.Path;
+
+/** A released version, whose interfaces and stored data every later version must support. */
+public enum Release {
+    V0_1_0("0.1.0", "92bd474"),
+    V0_2_0("0.2.0", "1c1189c9");
+
+    private final String version;
+    private final String commit;
+
+    Release(String version, String commit) {
+        this.version = version;
+        this.commit = commit;
+    }
+
+    /** Returns the folder with what {@link ReleaseRecorder} recorded of this release. */
+    Path recorded() {
+        return ToolRunner.root().resolve("tests/src/test/resources/releases").resolve(version);
+    }
+
+    /** Returns this release's commit. Skips the calling test in a copy without git history. */
+    public String commit() {
+        int exit = ToolRunner.command("sh", "-c", "git -C \"$0\" cat-file -e \"$1\"")
+                .args(ToolRunner.root().toString(), commit + "^{commit}")
+                .run()
+                .exit();
+        assumeTrue(exit == 0, "this copy has no git history with commit " + commit + " (" + version + ")");
+        return commit;
+    }
+
+    /** Writes this release's files into a folder. Skips the calling test in a copy without git history. */
+    Path export(Path folder) {
+        ToolRunner.Run run = ToolRunner.command(
+                        "sh", "-c", "mkdir -p \"$2\" && git -C \"$0\" archive \"$1\" | tar -x -C \"$2\"")
+                .args(ToolRunner.root().toString(), commit(), folder.toString())
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        return folder;
+    }
+
+    @Override
+    public String toString() {
+        return version;
+    }
+}

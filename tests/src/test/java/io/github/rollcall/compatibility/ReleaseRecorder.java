@@ -1,0 +1,110 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.lang.reflect.Constructor;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
+
+/**
+ * Builds each {@link Release} that has no recording yet, runs its tools, and records their interfaces and stored data.
+ * It is not part of the suite. Run it after adding a release: {@code tests/run -Dtest=ReleaseRecorder}.
+ */
+class ReleaseRecorder {
+    @ParameterizedTest
+    @EnumSource
+    void recordRelease(Release release, @TempDir Path folder) throws Exception {
+        if (Files.exists(release.recorded().resolve("interfaces.txt"))) {
+            return;
+        }
+        Path checkout = release.export(folder.resolve("checkout"));
+        Interfaces interfaces = new Interfaces();
+        Map<String, ToolRunner> tools = new TreeMap<>();
+        JsonObject aliases = JsonParser.parseString(Files.readString(checkout.resolve("jbang-catalog.json")))
+                .getAsJsonObject()
+                .getAsJsonObject("aliases");
+        aliases.remove("demo");
+        for (String tool : aliases.keySet()) {
+            jbang(checkout, "build", tool);
+            JsonObject built = JsonParser.parseString(jbang(checkout, "info", "tools", tool))
+                    .getAsJsonObject();
+            List<String> jars =
+                    new ArrayList<>(List.of(built.get("applicationJar").getAsString()));
+            built.getAsJsonArray("resolvedDependencies").forEach(jar -> jars.add(jar.getAsString()));
+            String main = built.get("mainClass").getAsString();
+            addOptions(interfaces, tool, main, jars);
+            tools.put(
+                    tool,
+                    ToolRunner.command(
+                            System.getProperty("java.home") + "/bin/java", "-cp", String.join(":", jars), main));
+        }
+        try (Fleet fleet = new Fleet(tools::get, folder.resolve("home"))) {
+            fleet.startDaemons();
+            fleet.observe(interfaces);
+            recordStoredData(fleet, Files.createDirectories(release.recorded()));
+        }
+        Files.write(release.recorded().resolve("interfaces.txt"), interfaces.lines());
+    }
+
+    private static void recordStoredData(Fleet fleet, Path to) throws Exception {
+        assertThat(fleet.clustercron("-c").out()).isEqualTo("ran\n");
+        assertThat(fleet.clustercron(Fleet.SLOT).out()).isEqualTo("ran\n");
+        Path revision = fleet.stateFolder().resolve("etcd-revision");
+        await().until(() -> Files.exists(revision));
+        Files.copy(revision, to.resolve("etcd-revision"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(fleet.cacheFile(), to.resolve("clustercron_cache.json"), StandardCopyOption.REPLACE_EXISTING);
+        String keys = new GsonBuilder()
+                .setPrettyPrinting()
+                .disableHtmlEscaping()
+                .create()
+                .toJson(new TreeMap<>(fleet.etcd.all("/")));
+        Files.writeString(to.resolve("etcd-keys.json"), keys + "\n");
+    }
+
+    private static String jbang(Path checkout, String... args) {
+        Run run = ToolRunner.command(checkout.resolve("jbang").toString())
+                .env("JBANG_REPO", Servers.repository().toString())
+                .args(args)
+                .start();
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+        return run.out();
+    }
+
+    /** Loads the release's script with its own library, and with this JVM's picocli, which reads its options. */
+    private static void addOptions(Interfaces interfaces, String tool, String main, List<String> jars)
+            throws Exception {
+        ClassLoader picocliOnly = new ClassLoader(ClassLoader.getPlatformClassLoader()) {
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                return name.startsWith("picocli.") ? Class.forName(name) : super.findClass(name);
+            }
+        };
+        List<URL> urls = new ArrayList<>();
+        for (String jar : jars) {
+            urls.add(Path.of(jar).toUri().toURL());
+        }
+        try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), picocliOnly)) {
+            Constructor<?> constructor = loader.loadClass(main).getDeclaredConstructor();
+            constructor.setAccessible(true);
+            interfaces.addCommand(tool, new CommandLine(constructor.newInstance()).getCommandSpec());
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonParser;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Opens the keys and files that each release wrote, as recorded by {@link ReleaseRecorder}, with today's tools. */
+class StoredDataTest {
+    private static final String STATE = "/rollcall/lbmanager/lbManager/";
+
+    private Fleet fleet;
+
+    @BeforeEach
+    void startServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(InterfacesTest::current, home);
+    }
+
+    @AfterEach
+    void stopServers() {
+        fleet.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lbmanagerKnowsTheMembersThatTheReleaseAdded(Release release) throws IOException {
+        keys(release, "/lbManager/").forEach(fleet.etcd::put);
+        register("10.0.0.9");
+        assertThat(once("--policy", "owned").exit()).isZero();
+        assertThat(fleet.moto.targets("api")).containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.9:80");
+        try (EtcdConnection etcd = fleet.etcd.connect()) {
+            keys(release, "/lbManager/")
+                    .keySet()
+                    .forEach(key -> etcd.transaction().delete(key).commit());
+            fleet.etcd.all(STATE).keySet().forEach(key -> etcd.transaction()
+                    .delete(key)
+                    .commit());
+        }
+        keys(release, STATE + "managed/").forEach(fleet.etcd::put);
+
+        Run run = once("--policy", "owned");
+
+        assertThat(fleet.moto.targets("api")).as("%s", run).containsExactly("10.0.0.9:80");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lbmanagerReadsTheClusterIdInEtcd(Release release) throws IOException {
+        keys(release, "/").forEach(fleet.etcd::put);
+
+        assertRemovalsAreSuspended(release);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lbmanagerReadsTheClusterIdInItsStateFolder(Release release) throws IOException {
+        keys(release, "/lbManager/").forEach(fleet.etcd::put);
+        Files.copy(
+                release.recorded().resolve("etcd-revision"), fleet.stateFolder().resolve("etcd-revision"));
+
+        assertRemovalsAreSuspended(release);
+    }
+
+    /** The test's etcd is not the cluster that the release used, and lbmanager can know that only from stored data. */
+    private void assertRemovalsAreSuspended(Release release) throws IOException {
+        register("10.0.0.9");
+
+        Run run = once();
+
+        assertThat(run.err()).contains(keys(release, STATE).get(STATE + "cluster"), "--accept-reset");
+        assertThat(fleet.moto.targets("api")).containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.9:80");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clustercronRespectsASlotThatTheReleaseTook(Release release) throws IOException {
+        Map<String, String> slots = keys(release, "/clustercron/");
+        slots.forEach(fleet.etcd::put);
+
+        Run run = fleet.clustercron(Fleet.SLOT);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err()).isEmpty();
+        assertThat(fleet.etcd.all("/clustercron/")).isEqualTo(slots);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clustercronOpensTheCacheOfTheRelease(Release release) throws IOException {
+        Files.copy(release.recorded().resolve("clustercron_cache.json"), fleet.cacheFile());
+
+        Run run = fleet.clustercron("-c");
+
+        assertThat(run.out()).as("%s", run).isEqualTo("ran\n");
+        assertThat(run.err()).isEmpty();
+        assertThat(fleet.cacheFile()).content().contains(fleet.instance);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void etcdPresenceTakesOverTheKeysOfTheRelease(Release release) throws IOException {
+        assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
+        Map<String, String> stored = new TreeMap<>();
+        keys(release, "/containers/")
+                .forEach((key, value) -> stored.put(key.replaceFirst("app-\\d+", fleet.container), value));
+        stored.forEach(fleet.etcd::put);
+
+        fleet.startEtcdPresence();
+
+        stored.replaceAll((key, value) -> key.endsWith("/port")
+                ? DockerServer.shared()
+                        .port(fleet.container, key.contains("53-udp") ? "53/udp" : "80")
+                        .replace("127.0.0.1:", "")
+                : value);
+        assertThat(fleet.etcd.all("/containers/")).isEqualTo(stored);
+    }
+
+    private Run once(String... options) {
+        return fleet.tool("lbmanager").args("--once").args(options).run();
+    }
+
+    private void register(String address) {
+        fleet.moto.elbv2.registerTargets(r -> r.targetGroupArn(fleet.moto.arn("api"))
+                .targets(target -> target.id(address).port(80)));
+    }
+
+    private static Map<String, String> keys(Release release, String prefix) throws IOException {
+        Map<String, String> keys = new TreeMap<>();
+        JsonParser.parseString(Files.readString(release.recorded().resolve("etcd-keys.json")))
+                .getAsJsonObject()
+                .asMap()
+                .forEach((key, value) -> keys.put(key, value.getAsString()));
+        keys.keySet().removeIf(key -> !key.startsWith(prefix));
+        assertThat(keys).as("recorded keys below %s", prefix).isNotEmpty();
+        return keys;
+    }
+}
