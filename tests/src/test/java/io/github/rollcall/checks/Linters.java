@@ -1,0 +1,100 @@
+package io.github.rollcall.checks;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Runs the linters and the type checker on files. Each run exits with 0 only if it has no finding. */
+final class Linters {
+    private static final Path JDK = Path.of(System.getProperty("java.home"));
+    private static final Path JARS = Servers.cache().resolve("linters");
+
+    /** Fields with these annotations are set by picocli before a tool runs. */
+    private static final String INJECTED =
+            "picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand";
+
+    private Linters() {}
+
+    /** Runs Error Prone's default checks, NullAway and {@code -Xlint}. */
+    static Run source(List<String> files, Path classes) throws IOException {
+        return javac(
+                files,
+                classes,
+                // The three exceptions concern the class path and not the checked files.
+                "-Xlint:all,-processing,-classfile,-path",
+                "-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
+                        + " -XepOpt:NullAway:ExcludedFieldAnnotations=" + INJECTED);
+    }
+
+    /** Runs Error Prone's default checks. */
+    static Run tests(List<String> files, Path classes) throws IOException {
+        return javac(files, classes, "-Xplugin:ErrorProne -Xep:NullAway:OFF");
+    }
+
+    /** Runs Checkstyle. */
+    static Run javadoc(List<String> files) {
+        return finished(
+                ToolRunner.command(JDK.resolve("bin/java").toString(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+                        .args(
+                                "-cp",
+                                JARS + "/*",
+                                "com.puppycrawl.tools.checkstyle.Main",
+                                "-c",
+                                "tests/lint/checkstyle.xml"),
+                files);
+    }
+
+    /** Runs ShellCheck. */
+    static Run shell(List<String> files) {
+        String shellcheck = Servers.program("shellcheck", "shellcheck");
+        assumeTrue(
+                Files.isExecutable(Path.of(shellcheck)) || "true".equals(System.getenv("CI")),
+                "ShellCheck is not installed, and tests/servers fetches it only on Debian");
+        return finished(ToolRunner.command(shellcheck), files);
+    }
+
+    private static Run javac(List<String> files, Path classes, String... checks) throws IOException {
+        List<String> options = new ArrayList<>(List.of("-J-XX:+UseSerialGC", "-J-XX:TieredStopAtLevel=1"));
+        for (String name :
+                List.of("api", "code", "comp", "file", "main", "model", "parser", "processing", "tree", "util")) {
+            options.add("-J--add-opens=jdk.compiler/com.sun.tools.javac." + name + "=ALL-UNNAMED");
+        }
+        try (Stream<Path> jars = Files.list(JARS)) {
+            options.add("-processorpath");
+            options.add(
+                    jars.map(Path::toString).filter(jar -> jar.endsWith(".jar")).collect(Collectors.joining(":")));
+        }
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        return finished(
+                ToolRunner.command(JDK.resolve("bin/javac").toString())
+                        .args(options.toArray(String[]::new))
+                        .args("-Werror", "-proc:none", "-implicit:none", "-encoding", "UTF-8")
+                        .args("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW")
+                        .args(
+                                "-cp",
+                                classPath,
+                                "-sourcepath",
+                                "examples/demo:tests/src/test/java",
+                                "-d",
+                                classes.toString())
+                        .args(checks),
+                files);
+    }
+
+    /** Passes the files in an argument list, and waits for the end of the run. */
+    private static Run finished(ToolRunner linter, List<String> files) {
+        Run run = linter.args(files.toArray(String[]::new)).start(ToolRunner.root(), "");
+        run.exit(Duration.ofMinutes(9));
+        return run;
+    }
+}

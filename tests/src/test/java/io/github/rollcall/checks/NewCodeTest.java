@@ -1,0 +1,138 @@
+package io.github.rollcall.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Lints and type-checks every file that is not in {@code tests/lint/exempt.txt}, and shows that each check can fail. */
+@Order(2)
+class NewCodeTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void newSourcePassesErrorProneNullAwayAndXlint() throws IOException {
+        assertClean(Linters.source(CodeFiles.newSource(), folder));
+    }
+
+    /** NullAway checks only the classes that have this annotation. */
+    @Test
+    void newSourceIsNullMarked() throws IOException {
+        assertThat(CodeFiles.newSource())
+                .isNotEmpty()
+                .filteredOn(file -> !isNullMarked(file))
+                .isEmpty();
+    }
+
+    @Test
+    void newTestsPassErrorProne() throws IOException {
+        assertClean(Linters.tests(CodeFiles.newTests(), folder));
+    }
+
+    @Test
+    void newJavadocHasItsBlockTagsAtTheStartOfALine() throws IOException {
+        List<String> files = new ArrayList<>(CodeFiles.newSource());
+        files.addAll(CodeFiles.newTests());
+
+        assertClean(Linters.javadoc(files));
+    }
+
+    @Test
+    void newShellScriptsPassShellCheck() throws IOException {
+        assertClean(Linters.shell(CodeFiles.newShellScripts()));
+    }
+
+    @Test
+    void onlyFilesOfTheLastReleaseAreExempt() throws IOException {
+        Run released = git("ls-tree", "-r", "--name-only", Release.V0_2_0.commit());
+
+        assertThat(CodeFiles.exempt()).isSubsetOf(released.out().lines().toList());
+    }
+
+    @Test
+    void noFileReturnsToTheExemptList() throws IOException {
+        Run history = git(
+                "log",
+                "--format=",
+                "--patch",
+                "--unified=0",
+                Release.V0_2_0.commit() + "..HEAD",
+                "--",
+                CodeFiles.EXEMPT.toString());
+
+        assertThat(CodeFiles.exempt())
+                .filteredOn(file -> history.out().contains("\n-" + file + "\n"))
+                .isEmpty();
+    }
+
+    @Test
+    void deletedAndRewrittenFilesLeaveTheExemptList() throws IOException {
+        assertThat(CodeFiles.exempt())
+                .filteredOn(file -> !Files.exists(ToolRunner.root().resolve(file)) || isNullMarked(file))
+                .as("files to delete from %s", CodeFiles.EXEMPT)
+                .isEmpty();
+    }
+
+    @Test
+    void eachCheckRejectsAFaultyFile() throws IOException {
+        List<String> java = List.of(Files.writeString(
+                        folder.resolve("Faulty.java"),
+                        """
+                @org.jspecify.annotations.NullMarked
+                class Faulty {
+                    /** Returns a name. @return the name */
+                    String name() {
+                        int unused = 1;
+                        return null;
+                    }
+                }
+                """)
+                .toString());
+        List<String> raw = List.of(Files.writeString(folder.resolve("Raw.java"), "interface Raw { Class type(); }")
+                .toString());
+        List<String> shell = List.of(Files.writeString(folder.resolve("faulty"), "#!/bin/sh\nrm $1\n")
+                .toString());
+
+        assertRejected(Linters.source(java, folder), "[NullAway]", "[UnusedVariable]");
+        assertRejected(Linters.source(raw, folder), "[rawtypes]");
+        assertRejected(Linters.tests(java, folder), "[UnusedVariable]");
+        assertRejected(Linters.javadoc(java), "[JavadocBlockTagLocation]");
+        assertRejected(Linters.shell(shell), "SC2086");
+    }
+
+    private static void assertClean(Run run) {
+        assertThat(run.exit()).as("%s%s", run.out(), run.err()).isZero();
+    }
+
+    private static void assertRejected(Run run, String... findings) {
+        assertThat(run.exit()).isNotZero();
+        assertThat(run.out() + run.err()).contains(findings);
+    }
+
+    private static boolean isNullMarked(String file) {
+        try {
+            return Files.readAllLines(ToolRunner.root().resolve(file)).contains("@NullMarked");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Run git(String... args) {
+        Run run = ToolRunner.command("git", "-C", ToolRunner.root().toString())
+                .args(args)
+                .run();
+        assertClean(run);
+        return run;
+    }
+}
