@@ -23,6 +23,9 @@ final class Linters {
     private static final String INJECTED =
             "picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand";
 
+    /** Every default check applies except one, because a JBang script is in the default package. */
+    private static final String ERROR_PRONE = "-Xplugin:ErrorProne -Xep:DefaultPackage:OFF";
+
     private Linters() {}
 
     /** Runs Error Prone's default checks, NullAway and {@code -Xlint}. */
@@ -32,13 +35,13 @@ final class Linters {
                 classes,
                 // The three exceptions concern the class path and not the checked files.
                 "-Xlint:all,-processing,-classfile,-path",
-                "-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
+                ERROR_PRONE + " -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
                         + " -XepOpt:NullAway:ExcludedFieldAnnotations=" + INJECTED);
     }
 
     /** Runs Error Prone's default checks. */
     static Run tests(List<String> files, Path classes) throws IOException {
-        return javac(files, classes, "-Xplugin:ErrorProne -Xep:NullAway:OFF");
+        return javac(files, classes, ERROR_PRONE + " -Xep:NullAway:OFF");
     }
 
     /** Runs Checkstyle. */
@@ -80,13 +83,7 @@ final class Linters {
                         .args(options.toArray(String[]::new))
                         .args("-Werror", "-proc:none", "-implicit:none", "-encoding", "UTF-8")
                         .args("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW")
-                        .args(
-                                "-cp",
-                                classPath,
-                                "-sourcepath",
-                                "examples/demo:tests/src/test/java",
-                                "-d",
-                                classes.toString())
+                        .args("-cp", classPath, "-d", classes.toString())
                         .args(checks),
                 files);
     }

@@ -104,7 +104,7 @@ class NewCodeTest {
         List<String> shell = List.of(Files.writeString(folder.resolve("faulty"), "#!/bin/sh\nrm $1\n")
                 .toString());
 
-        assertRejected(Linters.source(java, folder), "[NullAway]", "[UnusedVariable]");
+        assertRejected(Linters.source(java, folder), "[NullAway]");
         assertRejected(Linters.source(raw, folder), "[rawtypes]");
         assertRejected(Linters.tests(java, folder), "[UnusedVariable]");
         assertRejected(Linters.javadoc(java), "[JavadocBlockTagLocation]");

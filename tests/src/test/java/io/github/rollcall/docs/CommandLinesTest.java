@@ -65,7 +65,8 @@ class CommandLinesTest {
             }
             for (MatchResult found : command.matcher(line).results().toList()) {
                 String options = found.group(2).split(" -- | \\| ", 2)[0];
-                CommandLine tool = new CommandLine(InProcess.tool(found.group(1)));
+                CommandLine tool =
+                        new CommandLine(InProcess.tool(found.group(1)).commandFor(options.split(" ")));
                 Pattern.compile("(?<=[\\[ (])--[a-z-]+")
                         .matcher(" " + options)
                         .results()

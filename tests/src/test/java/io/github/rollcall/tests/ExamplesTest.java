@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
@@ -157,7 +158,7 @@ class ExamplesTest extends ElbPresenceScene {
     }
 
     @Test
-    void everyCronLineRunsOnTheMasterInCronsEnvironment() throws Exception {
+    void everyCronLineRunsOnTheMasterInCronsEnvironment(@TempDir Path cache) throws Exception {
         moto.classic("web");
         moto.targetGroup("api", TargetTypeEnum.INSTANCE);
         Member self = new Member(id, null);
@@ -176,6 +177,7 @@ class ExamplesTest extends ElbPresenceScene {
             for (String job : jobs) {
                 Run run = ToolRunner.command("sh", "-c", job.replaceAll("/usr/local/bin/\\S+", "true"))
                         .env("HOME", null)
+                        .env("XDG_CACHE_HOME", cache.toString())
                         .env("LANG", null)
                         .env("PATH", command.getParent() + ":/usr/bin:/bin")
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
