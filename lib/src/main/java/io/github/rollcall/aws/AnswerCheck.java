@@ -3,6 +3,7 @@ package io.github.rollcall.aws;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -25,6 +26,11 @@ final class AnswerCheck implements ExecutionInterceptor {
             + "(?:<ResponseMetadata/>\\s*|<(ResponseMetadata|[Rr]equestId)>.*?</\\1>\\s*)*+"
             + "(?!<(?:Describe|List|\\w*Instances)\\w*Result\\s*(?:/>|>\\s*</))<[^/]";
 
+    /** Only this much of a response is matched against {@link #START}, which bounds the time for the match. */
+    private static final int HEAD_BYTES = 4 * 1024;
+
+    private static final int LARGEST_RESPONSE = 64 * 1024 * 1024;
+
     @Override
     public Optional<InputStream> modifyHttpResponseContent(
             Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
@@ -33,21 +39,27 @@ final class AnswerCheck implements ExecutionInterceptor {
                 || "S3".equals(attributes.getAttribute(SdkExecutionAttribute.SERVICE_NAME))) {
             return context.responseBody();
         }
-        byte[] bytes = read(context.responseBody());
-        String answer = new String(bytes, StandardCharsets.UTF_8);
+        InputStream body = context.responseBody().orElseGet(InputStream::nullInputStream);
+        byte[] head = read(body, HEAD_BYTES);
         String start = START.formatted(attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME));
-        if (!Pattern.compile(start).matcher(answer).lookingAt()) {
+        if (!Pattern.compile(start)
+                .matcher(new String(head, StandardCharsets.UTF_8))
+                .lookingAt()) {
             throw RetryableException.create(AwsErrors.FOREIGN + "HTTP "
-                    + context.httpResponse().statusCode() + (answer.isEmpty() ? " with nothing" : ""));
+                    + context.httpResponse().statusCode() + (head.length == 0 ? " with an empty body" : ""));
         }
-        return Optional.of(new ByteArrayInputStream(bytes));
+        byte[] rest = read(body, LARGEST_RESPONSE);
+        if (rest.length == LARGEST_RESPONSE) {
+            throw RetryableException.create(AwsErrors.FOREIGN + "more than 64 MiB");
+        }
+        return Optional.of(new SequenceInputStream(new ByteArrayInputStream(head), new ByteArrayInputStream(rest)));
     }
 
-    private static byte[] read(Optional<? extends InputStream> body) {
+    private static byte[] read(InputStream body, int most) {
         try {
-            return body.isPresent() ? body.get().readAllBytes() : new byte[0];
+            return body.readNBytes(most);
         } catch (IOException e) {
-            throw RetryableException.create("the answer broke off", e);
+            throw RetryableException.create("the response was incomplete", e);
         }
     }
 }

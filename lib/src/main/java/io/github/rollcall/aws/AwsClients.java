@@ -2,176 +2,223 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.retries.api.RetryStrategy;
 
-/** Makes the clients of AWS's services, one for a service and region, and counts their calls. Thread-safe. */
+/**
+ * Creates and keeps one SDK client per service and region, and counts their calls. It is thread-safe.
+ *
+ * <p>Credentials, region and endpoints are resolved as the AWS CLI resolves them. If the configured source of
+ * credentials fails, the call fails. It is never made with another identity.
+ */
+@NullMarked
 public final class AwsClients {
-    /** What an attempt may take beside AWS's time: an instance without CPU credits needs seconds to start TLS. */
-    private static final Duration OWN_WORK = Duration.ofSeconds(10);
-
     /**
-     * How AWS is called. Immutable. @param region or null, for that of the environment
-     * @param endpoint where all calls go, or null for {@code AWS_ENDPOINT_URL}, else the region's own endpoints
-     * @param attemptTimeout how long AWS may be silent in one attempt of a call, more than 0
+     * The settings that override the environment.
+     *
+     * @param region the region, or null to take it from the environment
+     * @param endpoint the URL for all calls, or null to take it from the environment or the region
+     * @param attemptTimeout how long one attempt waits for a connection or for more data; greater than zero
+     * @param retries how often a call is repeated after a transient failure
      */
-    public record Settings(String region, URI endpoint, Duration attemptTimeout, int retries) {}
+    public record Settings(@Nullable String region, @Nullable URI endpoint, Duration attemptTimeout, int retries) {}
 
     private final Settings settings;
     private final InstanceMetadataClient metadata;
     private final AwsEnvironment environment;
+    private final BotoFiles boto;
+    private final CredentialCache credentials;
     private final ConcurrentMap<String, LongAdder> calls = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Object> made = new ConcurrentHashMap<>();
-    /** The SDK's chain keeps what it found until that expires; null, for a new chain, once AWS has refused it. */
-    private final AtomicReference<AwsCredentialsProvider> credentials = new AtomicReference<>();
+    private volatile @Nullable AwsConfiguration configuration;
 
-    /** Asks nothing yet. @param environment the variables; the SDK's chain for credentials reads the process's own */
+    /**
+     * Creates an instance without reading a file or making a call.
+     *
+     * @param metadata supplies the region and the instance role if nothing else does
+     * @param environment the variables; if they select no identity, the credentials of the process apply
+     */
     public AwsClients(Settings settings, InstanceMetadataClient metadata, Map<String, String> environment) {
-        this.settings = settings;
-        this.metadata = metadata;
-        this.environment = new AwsEnvironment(environment);
-        this.environment.hideBlanks();
+        this(settings, metadata, AwsEnvironment.withProcessDefaults(environment), BotoFiles.NONE);
     }
 
-    /** A client of one service in the configured region. @throws RollcallException configuration, and as {@link #region()} */
+    AwsClients(Settings settings, InstanceMetadataClient metadata, AwsEnvironment environment, BotoFiles boto) {
+        this.settings = settings;
+        this.metadata = metadata;
+        this.environment = environment;
+        this.boto = boto;
+        credentials = new CredentialCache(
+                () -> AwsErrors.configuring(
+                        () -> new CredentialChain(environment, new AwsFiles(environment), boto.reread()).select()),
+                InstantSource.system());
+    }
+
+    /**
+     * Returns the client of a service in the configured region.
+     *
+     * @throws RollcallException if the configuration is invalid, or as {@link #region()} does
+     */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
         return client(builder, region());
     }
 
     /**
-     * As {@link #client(AwsClientBuilder)} for a region of its own.
+     * Returns the client of a service in the given region.
      *
-     * @param guards what its calls have to pass; a client is made once, with those of the first call
+     * @param guards further interceptors; they apply only if this is the first request for that service and region
+     * @throws RollcallException if the configuration is invalid
      */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(
             B builder, String region, ExecutionInterceptor... guards) {
-        @SuppressWarnings("unchecked") // What is kept for a builder's class was made by a builder of that class.
+        @SuppressWarnings("unchecked") // The entry for a builder's class was built by a builder of that class.
         C client = (C) made.computeIfAbsent(
                 builder.getClass().getName() + " " + region,
-                key -> AwsErrors.configuring(() -> make(builder, region, guards)));
+                key -> AwsErrors.configuring(() -> create(builder, region, guards)));
         return client;
     }
 
-    private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C make(
-            B builder, String region, ExecutionInterceptor... guards) {
-        // IMDSv1 answers any client that can make this host send a GET; the SDK would fall back to it for credentials.
-        System.setProperty(SdkSystemSetting.AWS_EC2_METADATA_V1_DISABLED.property(), "true");
-        environment.check();
-        URI endpoint = settings.endpoint() != null ? settings.endpoint() : environment.endpoint(service(builder));
-        if (endpoint != null) {
-            builder.endpointOverride(endpoint);
-        }
-        builder.region(Region.of(region))
-                .credentialsProvider(this::findCredentials)
-                .overrideConfiguration(c -> {
-                    c.apiCallAttemptTimeout(settings.attemptTimeout().plus(OWN_WORK))
-                            .retryStrategy(retryStrategy())
-                            .addExecutionInterceptor(new CallObserver())
-                            .addExecutionInterceptor(new AnswerCheck());
-                    List.of(guards).forEach(c::addExecutionInterceptor);
-                });
-        return connected(builder, settings.attemptTimeout(), environment.proxies());
-    }
-
-    private AwsCredentials findCredentials() {
-        return credentials
-                .updateAndGet(known -> known == null ? environment.credentials() : known)
-                .resolveCredentials();
-    }
-
-    /** A service's name without blanks, such as {@code ElasticLoadBalancingV2}. */
-    private static String service(AwsClientBuilder<?, ?> builder) {
-        return builder.getClass().getSimpleName().replaceAll("^Default|ClientBuilder$", "");
-    }
-
-    private static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C connected(
-            B builder, Duration timeout, ProxyVariables proxies) {
-        // The SDK's own way sets up TLS before it knows of any URL, and takes NO_PROXY otherwise than awscli does.
-        return builder.httpClient(UrlConnectionHttpClient.create(url -> connection(url, timeout, proxies)))
-                .build();
-    }
-
-    private static HttpURLConnection connection(URI url, Duration timeout, ProxyVariables proxies) {
-        try {
-            HttpURLConnection connection = proxies.open(url);
-            int millis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
-            connection.setConnectTimeout(millis);
-            connection.setReadTimeout(millis);
-            return connection;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Does on a thread of its own what the first client costs, above all for TLS, while the command line is read. */
+    /** Loads the classes of a client and sets up TLS on another thread, while the command line is being parsed. */
     public static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> void prepare(Supplier<B> builder) {
         Runnable work = () -> {
             try {
                 AwsEnvironment environment = new AwsEnvironment(System.getenv());
-                connected(builder.get().region(Region.US_EAST_1), Duration.ofSeconds(1), environment.proxies());
-                if (!environment.isPlain()) {
+                ClientFactory.warmUp(builder.get(), environment.proxies());
+                if (!AwsConfiguration.usesPlainHttp(environment)) {
                     HttpsURLConnection.getDefaultSSLSocketFactory();
                 }
-            } catch (RuntimeException e) {
-                // The tool's own client meets it, too, and reports it.
+            } catch (RuntimeException | LinkageError e) {
+                // The real client fails in the same way, and that failure is reported.
                 Log.of("aws").trace(e);
             }
         };
         new DaemonThreads("aws").newThread(work).start();
     }
 
-    /** How many attempts of AWS calls there were so far, by {@code OPERATION STATUS}; live, for metrics. */
+    /** Returns the live counts of attempts that received a response, by {@code OPERATION STATUS}, for metrics. */
     public ConcurrentMap<String, LongAdder> calls() {
         return calls;
     }
 
-    /** By {@code --region}, a variable, the profile or the metadata service. @throws RollcallException without one */
+    /**
+     * Returns the region from {@code --region}, a variable, the profile, a boto file or the metadata service.
+     *
+     * @throws RollcallException if there is no region, or if it is misspelled
+     */
     public String region() {
-        return Stream.<Supplier<String>>of(
-                        settings::region, () -> AwsErrors.configuring(environment::region), () -> metadata.identity()
-                                .region())
-                .map(Supplier::get)
-                .filter(region -> region != null && !region.isBlank())
-                .findFirst()
-                .orElseThrow(() -> new RollcallException(ExitCode.CONFIG, "no region: give --region or AWS_REGION"));
+        return AwsErrors.configuring(() -> {
+            Configured region = configuredRegion()
+                    .or(() -> Optional.ofNullable(metadata().identity().region())
+                            .filter(name -> !name.isBlank())
+                            .map(name -> new Configured("the region from the metadata service", name)))
+                    .orElseThrow(() ->
+                            new RollcallException(ExitCode.CONFIG, "no region: specify --region or set AWS_REGION"));
+            String name = region.value();
+            // Emulators and compatible services have other region names, and the SDK has some for global services.
+            boolean isAccepted = RegionNames.isValid(name)
+                    || (RegionNames.isPlausible(name) && (name.endsWith("-global") || hasCustomEndpoint()));
+            if (!isAccepted) {
+                throw region.invalid(RegionNames.expectation(name));
+            }
+            return name;
+        });
     }
 
-    private RetryStrategy retryStrategy() {
-        return AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                .maxAttempts(settings.retries() + 1)
-                .retryOnException(AwsErrors::isThrottling)
-                .build();
+    /**
+     * Returns a short digest of the configured identity and endpoints, for use in a cache key. It differs between
+     * configurations that may reach different accounts. It does not include the region, reveals no secret, and is
+     * computed without a network call.
+     *
+     * @throws RollcallException if the configuration is invalid
+     */
+    public String cacheScope() {
+        return AwsErrors.configuring(() -> Digests.of(
+                String.join(
+                        "\n",
+                        selectedSource().identity(),
+                        metadata().endpoint(),
+                        String.valueOf(settings.endpoint()),
+                        String.join("\n", configuration().customEndpoints())),
+                16));
     }
 
-    /** Counts attempts, remembers where a call went that got no answer, and drops credentials that were refused. */
+    private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
+            B builder, String region, ExecutionInterceptor... guards) {
+        // The SDK may use the metadata service for settings of its own. It must not fall back to IMDSv1.
+        System.setProperty(SdkSystemSetting.AWS_EC2_METADATA_V1_DISABLED.property(), "true");
+        configuration().check();
+        // Selecting the source reports an incomplete profile before any call is made.
+        selectedSource();
+        ClientFactory factory = new ClientFactory(settings, configuration(), environment.proxies(), new CallObserver());
+        return factory.create(builder, region, () -> resolveCredentials(factory, region), guards);
+    }
+
+    private AwsCredentials resolveCredentials(ClientFactory factory, String region) {
+        try {
+            // STS is called in the region of the call, which is in the right partition and which must be up anyway.
+            return credentials.get(source -> AwsErrors.configuring(
+                    () -> source.fetch(new CredentialFetcher(factory, region, metadata(), settings.attemptTimeout()))));
+        } catch (RollcallException e) {
+            throw new AwsErrors.NoCredentials(e);
+        }
+    }
+
+    private CredentialSource selectedSource() {
+        try {
+            return new CredentialChain(environment, configuration().files(), boto).select();
+        } catch (RollcallException e) {
+            // A daemon tries again later, and must then see the corrected files.
+            configuration = null;
+            throw e;
+        }
+    }
+
+    private Optional<Configured> configuredRegion() {
+        return Optional.ofNullable(settings.region())
+                .filter(name -> !name.isBlank())
+                .map(name -> new Configured("--region", name.strip()))
+                .or(() -> configuration().region());
+    }
+
+    private boolean hasCustomEndpoint() {
+        return settings.endpoint() != null || !configuration().customEndpoints().isEmpty();
+    }
+
+    private InstanceMetadataClient metadata() {
+        return metadata.withDefaults(configuration().metadataDefaults());
+    }
+
+    private AwsConfiguration configuration() {
+        AwsConfiguration known = configuration;
+        if (known == null) {
+            known = new AwsConfiguration(environment, boto);
+            configuration = known;
+        }
+        return known;
+    }
+
+    /** Counts attempts, records the endpoint of a failed call, and discards credentials that AWS has rejected. */
     private final class CallObserver implements ExecutionInterceptor {
         @Override
         public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
@@ -186,8 +233,10 @@ public final class AwsClients {
         public void onExecutionFailure(Context.FailedExecution context, ExecutionAttributes attributes) {
             context.httpRequest()
                     .ifPresent(request -> context.exception().addSuppressed(new AwsErrors.SentTo(request.getUri())));
-            if (AwsErrors.isAboutCredentials(context.exception())) {
-                credentials.set(null);
+            // A rejected call to STS says nothing about the credentials that are in the cache.
+            boolean isSts = "STS".equalsIgnoreCase(attributes.getAttribute(SdkExecutionAttribute.SERVICE_NAME));
+            if (!isSts && AwsErrors.isAboutCredentials(context.exception())) {
+                credentials.invalidate();
             }
         }
     }

@@ -1,150 +1,153 @@
 package io.github.rollcall.aws;
 
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.SdkSystemSetting;
-import software.amazon.awssdk.profiles.Profile;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.profiles.ProfileFileLocation;
-import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import org.jspecify.annotations.NullMarked;
 
-/** The variables and profiles that say how AWS is called. Immutable. */
-record AwsEnvironment(Map<String, String> variables) {
-    private static final String ENDPOINT = "AWS_ENDPOINT_URL";
+/**
+ * The environment variables that configure calls to AWS. Values are stripped of white space, and a blank variable counts
+ * as not set. Instances are immutable.
+ */
+@NullMarked
+final class AwsEnvironment {
+    static final String ENDPOINT = "AWS_ENDPOINT_URL";
+
+    /** The system properties with which the AWS SDK for Java overrides variables of the process. */
+    private static final Map<String, String> PROPERTIES = Map.ofEntries(
+            Map.entry("AWS_PROFILE", "aws.profile"),
+            Map.entry("AWS_CONFIG_FILE", "aws.configFile"),
+            Map.entry("AWS_SHARED_CREDENTIALS_FILE", "aws.sharedCredentialsFile"),
+            Map.entry("AWS_WEB_IDENTITY_TOKEN_FILE", "aws.webIdentityTokenFile"),
+            Map.entry("AWS_ROLE_ARN", "aws.roleArn"),
+            Map.entry("AWS_ROLE_SESSION_NAME", "aws.roleSessionName"),
+            Map.entry("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "aws.containerCredentialsPath"),
+            Map.entry("AWS_CONTAINER_CREDENTIALS_FULL_URI", "aws.containerCredentialsFullUri"),
+            Map.entry("AWS_CONTAINER_AUTHORIZATION_TOKEN", "aws.containerAuthorizationToken"),
+            Map.entry("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "aws.containerAuthorizationTokenFile"),
+            Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT", "aws.ec2MetadataServiceEndpoint"),
+            Map.entry("AWS_EC2_METADATA_DISABLED", "aws.disableEc2Metadata"),
+            Map.entry("AWS_USE_FIPS_ENDPOINT", "aws.useFipsEndpoint"),
+            Map.entry("AWS_USE_DUALSTACK_ENDPOINT", "aws.useDualstackEndpoint"));
+
+    private final Map<String, String> variables;
+
+    AwsEnvironment(Map<String, String> variables) {
+        this.variables = Map.copyOf(variables);
+    }
+
+    /**
+     * Completes the variables that a library user passed with the AWS variables of the process. The credentials of the
+     * process are added only if the given variables do not select an identity. Regions and endpoints are not added.
+     */
+    static AwsEnvironment withProcessDefaults(Map<String, String> variables) {
+        AwsEnvironment given = new AwsEnvironment(variables);
+        boolean selectsIdentity = given.hasLegacyKeys()
+                || Stream.of(
+                                "AWS_ACCESS_KEY_ID",
+                                "AWS_PROFILE",
+                                "AWS_WEB_IDENTITY_TOKEN_FILE",
+                                "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+                                "AWS_CONTAINER_CREDENTIALS_FULL_URI")
+                        .anyMatch(name -> given.variable(name).isPresent());
+        Map<String, String> all = new HashMap<>(variables);
+        System.getenv().forEach((name, value) -> {
+            boolean isKey = name.matches("AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN)");
+            if (isKey ? !selectsIdentity : PROPERTIES.containsKey(name) || name.equals("HOME")) {
+                all.putIfAbsent(name, value);
+            }
+        });
+        return new AwsEnvironment(all);
+    }
 
     ProxyVariables proxies() {
         return new ProxyVariables(variables);
     }
 
-    /** A variable's value, or empty where it is not set or blank. */
-    String get(String name) {
-        return variables.getOrDefault(name, "").strip();
+    /** Returns a variable, or the system property of the SDK that overrides it. */
+    Optional<String> get(String name) {
+        String property = PROPERTIES.get(name);
+        return property != null && isAsInProcess(name) ? property(property).or(() -> variable(name)) : variable(name);
+    }
+
+    /** Returns false if the caller replaced this variable of the process. System properties do not override it then. */
+    boolean isAsInProcess(String name) {
+        return variable(name).equals(filled(Optional.ofNullable(System.getenv(name))));
+    }
+
+    static Optional<String> property(String name) {
+        return filled(Optional.ofNullable(System.getProperty(name)));
+    }
+
+    /** Returns true if the key variables of the original tools are both set. */
+    boolean hasLegacyKeys() {
+        return get("AWS_ACCESS_KEY").isPresent() && get("AWS_SECRET_KEY").isPresent();
+    }
+
+    /** Returns {@code AWS_ENDPOINT_URL} and the variables for single services, including blank ones. */
+    SortedMap<String, String> endpointVariables() {
+        SortedMap<String, String> found = new TreeMap<>();
+        variables.forEach((name, value) -> {
+            if (name.equals(ENDPOINT) || name.startsWith(ENDPOINT + "_")) {
+                found.put(name, value.strip());
+            }
+        });
+        return found;
     }
 
     /**
-     * A service's endpoint: that of its own variable, such as {@code AWS_ENDPOINT_URL_ROUTE_53}, else that of all services, or
-     * null; a profile may have one, which the SDK finds. @param service its name without blanks, such as {@code Route53}
+     * Returns the path of a file, with a leading {@code ~/} expanded.
+     *
+     * @param source the variable or setting that names the file, for the error message
      */
-    URI endpoint(String service) {
-        if (get("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS").equalsIgnoreCase("true")) {
-            return null;
-        }
-        String own = ENDPOINT.replace("_", "") + service;
-        return Stream.concat(
-                        variables.keySet().stream()
-                                .filter(name -> name.replace("_", "").equalsIgnoreCase(own)),
-                        Stream.of(ENDPOINT))
-                .filter(this::isSet)
-                .findFirst()
-                .map(name -> url(name, get(name)))
-                .orElse(null);
-    }
-
-    /** The SDK takes a variable that is set to nothing for a URL, or for the name of a profile. */
-    void hideBlanks() {
-        variables.forEach((name, value) -> {
-            if (name.startsWith(ENDPOINT) && value.isBlank()) {
-                System.setProperty(SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property(), "true");
-            } else if (name.equals("AWS_PROFILE") && value.isBlank()) {
-                System.setProperty(
-                        ProfileFileSystemSetting.AWS_PROFILE.property(),
-                        ProfileFileSystemSetting.AWS_PROFILE.defaultValue());
-            }
-        });
-    }
-
-    /** The region that the variables name, else the profile, or null. */
-    String region() {
-        return Stream.of(get("AWS_REGION"), get("AWS_DEFAULT_REGION"))
-                .filter(region -> !region.isEmpty())
-                .findFirst()
-                .or(() ->
-                        ProfileFile.defaultProfileFile().profile(profileName()).flatMap(p -> p.property("region")))
-                .orElse(null);
-    }
-
-    /** Whether all services are called by plain HTTP, as emulators are. */
-    boolean isPlain() {
-        return get(ENDPOINT).startsWith("http://");
-    }
-
-    /** @throws RollcallException configuration, for endpoints, proxies and profiles that make no sense */
-    void check() {
-        variables.keySet().stream()
-                .filter(name -> (name.equals(ENDPOINT) || name.startsWith(ENDPOINT + "_")) && isSet(name))
-                .forEach(name -> url(name, get(name)));
-        proxies().proxy(isPlain() ? "http" : "https");
-        if (isSet("AWS_ACCESS_KEY_ID") && isSet("AWS_SECRET_ACCESS_KEY") || hasOriginalKeys()) {
-            return;
-        }
-        ProfileFile profiles = ProfileFile.defaultProfileFile();
-        if (isSet("AWS_PROFILE") || profiles.profile(profileName()).isPresent()) {
-            checkProfile(profiles, "AWS_PROFILE", profileName())
-                    .property("source_profile")
-                    .ifPresent(source -> checkProfile(profiles, "source_profile", source));
+    Path path(String source, String text) {
+        try {
+            String home = get("HOME").orElseGet(() -> System.getProperty("user.home", "/"));
+            return text.startsWith("~/") ? Path.of(home, text.substring(2)) : Path.of(text);
+        } catch (InvalidPathException e) {
+            throw new RollcallException(
+                    ExitCode.CONFIG, source + " is " + Printable.quote(text) + ": expected a file name", e);
         }
     }
 
-    /** Without a profile that is named the SDK would take the instance's role. */
-    private static Profile checkProfile(ProfileFile all, String namedBy, String name) {
-        Profile profile = all.profile(name)
-                .orElseThrow(() ->
-                        wrong(namedBy + " is '" + name + "', and no profile of that name is in " + profileFiles()));
-        // What cannot be sent when a role is assumed would be in the SDK's message.
-        if (Stream.of("aws_access_key_id", "aws_session_token")
-                .anyMatch(key -> profile.property(key).orElse("").indexOf('\n') >= 0)) {
-            throw wrong("a key or token in profile '" + name + "' of " + profileFiles() + " has a line break in it");
-        }
-        return profile;
-    }
-
-    private boolean hasOriginalKeys() {
-        return isSet("AWS_ACCESS_KEY") && isSet("AWS_SECRET_KEY");
-    }
-
-    private boolean isSet(String name) {
-        return !get(name).isEmpty();
-    }
-
-    private static RollcallException wrong(String sentence) {
-        return new RollcallException(ExitCode.CONFIG, sentence);
-    }
-
-    private String profileName() {
-        return isSet("AWS_PROFILE") ? get("AWS_PROFILE") : ProfileFileSystemSetting.AWS_PROFILE.defaultValue();
-    }
-
-    static String profileFiles() {
-        return ProfileFileLocation.configurationFilePath() + " and " + ProfileFileLocation.credentialsFilePath();
-    }
-
-    /** The SDK's chain; the variables of the tools that these replace are honoured where the standard ones are absent. */
-    AwsCredentialsProvider credentials() {
-        return isSet("AWS_ACCESS_KEY_ID") || !hasOriginalKeys()
-                ? DefaultCredentialsProvider.builder().build()
-                : StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(get("AWS_ACCESS_KEY"), get("AWS_SECRET_KEY")));
-    }
-
-    /** @throws RollcallException configuration, naming the source, when the text is no URL for AWS */
+    /**
+     * Parses an endpoint URL.
+     *
+     * @param source the option, variable or setting that holds the URL, for the error message
+     * @throws RollcallException with {@link ExitCode#CONFIG} if the text is not an http or https URL
+     */
     static URI url(String source, String text) {
         try {
             URI url = URI.create(text);
-            if (url.getHost() != null && String.valueOf(url.getScheme()).matches("https?")) {
+            if (url.getHost() != null
+                    && url.getPort() <= 65_535
+                    && String.valueOf(url.getScheme()).matches("https?")) {
                 return url;
             }
         } catch (IllegalArgumentException e) {
-            // Reported below, for both ways of being no URL.
+            // This is reported below, like any other invalid URL.
         }
-        // What stands before an @ may be a password.
-        throw wrong(source + (text.contains("@") ? " is not a URL" : " is '" + text + "'")
-                + ": expected an http or https URL, whose host has no underscore");
+        // The text before an @ may be a password.
+        throw new RollcallException(
+                ExitCode.CONFIG,
+                source + (text.contains("@") ? " is not a URL" : " is " + Printable.quote(text))
+                        + ": expected an http or https URL, whose host has no underscore");
+    }
+
+    private Optional<String> variable(String name) {
+        return filled(Optional.ofNullable(variables.get(name)));
+    }
+
+    private static Optional<String> filled(Optional<String> value) {
+        return value.map(String::strip).filter(text -> !text.isEmpty());
     }
 }

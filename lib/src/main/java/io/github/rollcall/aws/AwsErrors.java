@@ -8,7 +8,6 @@ import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.stream.XMLStreamException;
@@ -16,6 +15,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /** What the errors of calls to AWS mean, told apart as the exit codes of {@link ExitCode} do. */
@@ -32,11 +32,6 @@ public final class AwsErrors {
             Pattern.compile("ExpiredToken(Exception)?|RequestExpired|InvalidClientTokenId|UnrecognizedClientException"
                     + "|InvalidAccessKeyId|SignatureDoesNotMatch|IncompleteSignature|AuthFailure");
 
-    /** Why a profile gives no credentials, in the SDK's message: after the last dump of all profiles, whose names may have ':'. */
-    private static final Pattern OF_PROFILE = Pattern.compile(
-            ".*\\bProfileCredentialsProvider\\(.*?\\)\\): (?!Profile file contained no)(.*?), ContainerCredentialsProvider",
-            Pattern.DOTALL);
-
     /** What the sentence about an answer begins with that AWS did not give. */
     static final String FOREIGN = "unexpected response, not from AWS: ";
 
@@ -49,6 +44,19 @@ public final class AwsErrors {
         /** @param request of which path and query are of no interest */
         SentTo(URI request) {
             super(request.getScheme() + "://" + request.getAuthority(), null, false, false);
+        }
+    }
+
+    /** Carries a failure of the credential source through the SDK, as the type of exception that its callers expect. */
+    static final class NoCredentials extends SdkClientException {
+        private static final long serialVersionUID = 1;
+
+        // This is not the cause, because the SDK would retry the call if it found an IOException among the causes.
+        private final RollcallException failure;
+
+        NoCredentials(RollcallException failure) {
+            super(SdkClientException.builder().message(failure.getMessage()));
+            this.failure = failure;
         }
     }
 
@@ -79,12 +87,13 @@ public final class AwsErrors {
         try {
             return make.get();
         } catch (RollcallException e) {
-            throw e;
+            // A malformed AWS file is a mistake in the configuration.
+            throw e.exit() == ExitCode.DATA ? new RollcallException(ExitCode.CONFIG, e.getMessage(), e) : e;
         } catch (RuntimeException e) {
             throw new RollcallException(
                     ExitCode.CONFIG,
-                    "the configuration of AWS is not valid: " + rootMessage(e) + "; check the AWS_ variables, "
-                            + AwsEnvironment.profileFiles(),
+                    "the AWS configuration is not valid: " + rootMessage(e)
+                            + "; check the AWS_ variables and the profile",
                     e);
         }
     }
@@ -149,21 +158,21 @@ public final class AwsErrors {
         int status = e.statusCode();
         // AWS refuses some calls before a service sees them: without a code, but with a request id.
         if (code.isEmpty() && (status != 403 || e.requestId() == null)) {
-            String proxy = status == 407 ? ", the proxy wants a password" : "";
+            String proxy = status == 407 ? ", the proxy requires a password" : "";
             return new RollcallException(ExitCode.UNAVAILABLE, FOREIGN + "HTTP " + status + proxy, e);
         }
         if (isThrottling(e)) {
             return new RollcallException(ExitCode.TEMPORARY, "throttled by AWS: " + words, e);
         }
         if (status == 401 || status == 403 || isAboutCredentials(e) || code.startsWith("AccessDenied")) {
-            String wayOut = "; check the credentials and the policy";
-            return new RollcallException(ExitCode.REFUSED, "refused by AWS: " + words + wayOut, e);
+            String remedy = "; check the credentials and the policy";
+            return new RollcallException(ExitCode.REFUSED, "refused by AWS: " + words + remedy, e);
         }
         if (NOT_FOUND.contains(code)) {
             return new RollcallException(ExitCode.CONFIG, "not found: " + words + "; check the name and the region", e);
         }
         if (NOT_NOW.contains(code)) {
-            return new RollcallException(ExitCode.TEMPORARY, "not taken by AWS: " + words, e);
+            return new RollcallException(ExitCode.TEMPORARY, "not accepted by AWS: " + words, e);
         }
         if (status >= 500 || status < 400 || code.startsWith("RequestTimeout")) {
             return new RollcallException(ExitCode.UNAVAILABLE, "AWS returned a server error: " + words, e);
@@ -173,16 +182,34 @@ public final class AwsErrors {
 
     private static RollcallException unanswered(SdkException e) {
         if (e instanceof AbortedException) {
-            return new RollcallException(ExitCode.TEMPORARY, "given up: the call was interrupted", e);
+            return new RollcallException(ExitCode.TEMPORARY, "the call to AWS was interrupted", e);
         }
         Throwable cause = rootCause(e);
+        if (cause instanceof NoCredentials none) {
+            return none.failure;
+        }
+        if (isFromEndpointRules(cause)) {
+            return new RollcallException(
+                    ExitCode.CONFIG,
+                    "the AWS configuration is not valid: " + rootMessage(e).replace("Invalid Configuration: ", "")
+                            + "; check the region, the endpoint URL, AWS_USE_FIPS_ENDPOINT, AWS_USE_DUALSTACK_ENDPOINT"
+                            + " and the profile",
+                    e);
+        }
         // Another time-out of a socket's is that of a connection.
         if (e instanceof ApiCallAttemptTimeoutException
                 || cause instanceof SocketTimeoutException && "Read timed out".equals(cause.getMessage())) {
-            return new RollcallException(ExitCode.UNAVAILABLE, "AWS did not answer within --aws-timeout", e);
+            return new RollcallException(ExitCode.UNAVAILABLE, "AWS did not respond within --aws-timeout", e);
         }
         if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
-            return withoutCredentials(e);
+            // This is the SDK's default chain, in a client that the caller built without AwsClients.
+            boolean isTransient = e.getMessage().contains("Failed to load credentials from IMDS")
+                    && !e.getMessage().contains("Status Code: 403");
+            return new RollcallException(
+                    isTransient ? ExitCode.UNAVAILABLE : ExitCode.REFUSED,
+                    "no AWS credentials: give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
+                            + " or a profile",
+                    e);
         }
         String root = rootMessage(e);
         String endpoint = Stream.of(e.getSuppressed())
@@ -196,21 +223,11 @@ public final class AwsErrors {
                 e);
     }
 
-    /** @param e whose message has what each source of credentials said */
-    private static RollcallException withoutCredentials(SdkException e) {
-        Matcher profile = OF_PROFILE.matcher(e.getMessage());
-        String reason = profile.find() ? profile.group(1) : "";
-        boolean isAway = e.getMessage().contains("Failed to load credentials from IMDS")
-                && !reason.contains("Status Code: 403")
-                && !reason.contains("'sso'");
-        return new RollcallException(
-                isAway ? ExitCode.UNAVAILABLE : ExitCode.REFUSED,
-                reason.isEmpty()
-                        ? "no AWS credentials: give the instance a role, or set AWS_ACCESS_KEY_ID and"
-                                + " AWS_SECRET_ACCESS_KEY, or a profile"
-                        : "the profile gives no AWS credentials: "
-                                + plain(reason.replaceFirst("(?s)\\.? \\(Service: .*|\\.$", "")),
-                e);
+    /** Returns true if the SDK found no endpoint for the configuration. It has no exception type for that. */
+    private static boolean isFromEndpointRules(Throwable cause) {
+        return cause instanceof SdkClientException
+                && Stream.of(cause.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().contains(".endpoints.internal.Default"));
     }
 
     /** The first cause in words for people: not a parser's, and without what names no thing. */
@@ -220,16 +237,20 @@ public final class AwsErrors {
             return "unknown host " + root.getMessage() + "; check its name and DNS";
         }
         if (root instanceof XMLStreamException) {
-            return FOREIGN + "half an answer, or no XML";
+            return FOREIGN + "incomplete or invalid XML";
         }
         if (root instanceof CertPathBuilderException) {
-            return "its certificate is signed by no CA that this Java trusts (" + root.getMessage() + ")";
+            return "its certificate is not signed by a CA in the Java trust store (" + root.getMessage() + ")";
         }
         return root.getMessage() == null ? root.getClass().getSimpleName() : plain(root.getMessage());
     }
 
     private static Throwable rootCause(Throwable e) {
-        return e.getCause() == null ? e : rootCause(e.getCause());
+        Throwable root = e;
+        for (int depth = 0; root.getCause() != null && depth < 100; depth++) {
+            root = root.getCause();
+        }
+        return root;
     }
 
     /** One line without tags, of at most {@link #LONGEST} characters; addresses without the slash that Java puts before them. */

@@ -2,69 +2,127 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.Printable;
 import java.net.URI;
 import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** The options that say how AWS is called. Part of a command by {@code @Mixin}, or by itself with the defaults. */
+/** The options for calls to AWS. Add them to a command with {@code @Mixin}, or create an instance for the defaults. */
+@NullMarked
 @Command(
         optionListHeading = "AWS:%n",
         footer =
-                "Variables: AWS_REGION, AWS_PROFILE, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and others of the AWS SDK.")
+                "Variables: AWS_REGION, AWS_PROFILE, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and others, as in the AWS"
+                        + " CLI.")
 public final class AwsOptions extends OptionGroup {
     private static final int MOST_RETRIES = 100;
 
     static {
-        // Tools ask the metadata service before they have clients.
+        // The JDK reads this setting at its first connection, which may be one to the metadata service.
         ProxyVariables.allowLogin();
     }
 
-    @Option(
-            names = "--region",
-            paramLabel = "REGION",
-            description = "AWS region (default: the SDK's chain, then the metadata service).")
-    private String region;
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
-    private URI endpoint;
+    private @Nullable String region;
+    private @Nullable URI endpoint;
     private Duration timeout = Duration.ofSeconds(5);
     private int retries = 2;
+    private Function<AwsEnvironment, BotoFiles> botoFiles = environment -> BotoFiles.NONE;
+
+    @Option(
+            names = "--region",
+            order = 1,
+            paramLabel = "REGION",
+            description = "AWS region (default: AWS_REGION, the profile, then the metadata service).")
+    void setRegion(String name) {
+        check(
+                name.isBlank() || RegionNames.isPlausible(name.strip()),
+                "--region is " + Printable.quote(name) + ": expected " + RegionNames.expectation(name));
+        region = name;
+    }
+
+    @Option(
+            names = "--endpoint-url",
+            order = 2,
+            paramLabel = "URL",
+            description = "Send AWS calls to this URL (default: AWS_ENDPOINT_URL, else the region's endpoints).")
+    void setEndpoint(String url) {
+        endpoint = AwsEnvironment.url("--endpoint-url", url);
+    }
 
     @Option(
             names = "--aws-timeout",
+            order = 3,
             paramLabel = "DURATION",
-            description = "How long one attempt of an AWS call waits for AWS (default: ${DEFAULT-VALUE}).",
+            description = "Timeout for each attempt of an AWS call (default: ${DEFAULT-VALUE}).",
             defaultValue = "5s")
     void setTimeout(Duration time) {
-        check(!time.isZero(), "--aws-timeout is 0: expected more");
+        check(!time.isZero(), "--aws-timeout is 0: expected more than 0");
         timeout = time;
     }
 
     @Option(
             names = "--aws-retries",
+            order = 4,
             paramLabel = "N",
-            description = "How often a failed AWS call is retried at once (default: ${DEFAULT-VALUE}).",
+            description = "Number of immediate retries of a failed AWS call (default: ${DEFAULT-VALUE}).",
             defaultValue = "2")
     void setRetries(int times) {
         check(times >= 0 && times <= MOST_RETRIES, "--aws-retries is " + times + ": expected 0 to " + MOST_RETRIES);
         retries = times;
     }
 
-    @Option(
-            names = "--endpoint-url",
-            paramLabel = "URL",
-            description = "Send AWS calls here (default: AWS_ENDPOINT_URL, else the region's endpoints).")
-    void setEndpoint(String url) {
-        endpoint = AwsEnvironment.url("--endpoint-url", url);
+    /**
+     * Makes {@link #clients} also read {@code /etc/boto.cfg} and {@code ~/.boto}. The settings are the keys in
+     * {@code [Credentials]}, and {@code elb_region_name}, {@code elb_region_endpoint}, {@code http_socket_timeout} and
+     * {@code num_retries} in {@code [Boto]}. They rank below options, variables and the AWS files, and above defaults
+     * and the metadata service.
+     *
+     * @return this object
+     */
+    public AwsOptions withBotoFiles() {
+        botoFiles = BotoFiles::read;
+        return this;
     }
 
-    /** AWS, called as these options say. For a tool that does not ask which instance it runs on. */
+    /** Returns clients with these options, for a tool that does not need the identity of its instance. */
     public AwsClients clients() {
         return clients(new InstanceMetadataClient(environment()));
     }
 
-    /** AWS, called as these options say. @param metadata asked for the region where nothing else names one */
+    /**
+     * Returns clients with these options.
+     *
+     * @param metadata supplies the region and the instance role if nothing else does
+     */
     public AwsClients clients(InstanceMetadataClient metadata) {
-        return new AwsClients(new AwsClients.Settings(region, endpoint, timeout, retries), metadata, environment());
+        AwsEnvironment environment = new AwsEnvironment(environment());
+        return AwsErrors.configuring(() -> {
+            BotoFiles boto = botoFiles.apply(environment);
+            AwsClients.Settings settings = new AwsClients.Settings(
+                    region,
+                    endpoint,
+                    isGiven("--aws-timeout") ? timeout : boto.timeout().orElse(timeout),
+                    isGiven("--aws-retries")
+                            ? retries
+                            : boto.retries(MOST_RETRIES).orElse(retries));
+            return new AwsClients(settings, metadata, environment, boto);
+        });
+    }
+
+    private boolean isGiven(String option) {
+        CommandLine line = command == null ? null : command.commandLine();
+        return line != null
+                && line.getParseResult() != null
+                && line.getParseResult().hasMatchedOption(option);
     }
 }

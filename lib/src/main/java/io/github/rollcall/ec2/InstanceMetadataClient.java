@@ -66,11 +66,11 @@ public final class InstanceMetadataClient {
         this.environment = environment;
     }
 
-    /** Returns a new client that takes each variable that is not set in the environment from these defaults. */
+    /** Returns a client that takes each variable that is not set in the environment from these defaults. */
     public InstanceMetadataClient withDefaults(Map<String, String> defaults) {
         Map<String, String> merged = new HashMap<>(environment);
         defaults.forEach((name, value) -> merged.merge(name, value, (set, other) -> set.isBlank() ? other : set));
-        return new InstanceMetadataClient(merged);
+        return merged.equals(environment) ? this : new InstanceMetadataClient(merged);
     }
 
     /**

@@ -49,7 +49,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
     protected static final String COMMAND = "COMMAND";
 
     private static final String OUT_OF_MEMORY =
-            "out of memory: give the machine or container more, or set -Xmx by JAVA_TOOL_OPTIONS";
+            "out of memory: give the machine or container more memory, or set -Xmx in ROLLCALL_JAVA_OPTIONS";
     /** To be written without any memory. */
     private static final byte[] LAST_WORDS = ("error: " + OUT_OF_MEMORY + "\n").getBytes(StandardCharsets.UTF_8);
 
@@ -74,6 +74,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
 
     /** Runs the tool and ends the process with its exit code. */
     public static void main(Tool tool, String... args) {
+        CallerEnvironment.applyNetworkProperties();
         int code = ExitCode.SOFTWARE;
         // As etcd's and Docker's own commands write, whatever the locale: names and keys are UTF-8, and so is JSON.
         System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8));

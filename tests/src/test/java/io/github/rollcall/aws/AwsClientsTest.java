@@ -219,14 +219,16 @@ class AwsClientsTest {
         // A line that begins with a blank continues the one before.
         Path config = Files.writeString(
                 folder.resolve("config"),
-                "[default]\n" + (profile.equals("source") ? "source_profile = source\n[profile source]\n" : "")
+                "[default]\n"
+                        + (profile.equals("source") ? "role_arn = a\nsource_profile = source\n[profile source]\n" : "")
                         + "aws_access_key_id = a\naws_secret_access_key = b\naws_session_token = top\n  secret\n");
         System.setProperty("aws.configFile", config.toString());
-        RollcallException failure = failure(Map.of());
+        RollcallException failure = failure(Map.of("AWS_PROFILE", "default", "AWS_ACCESS_KEY_ID", ""));
 
         assertThat(failure.exit()).isEqualTo(78);
         assertThat(failure.getMessage())
-                .startsWith("a key or token in profile '" + profile + "' of " + config)
+                .startsWith(config + ", line ")
+                .contains("aws_session_token continues on the next line")
                 .doesNotContain("secret");
     }
 
@@ -235,17 +237,16 @@ class AwsClientsTest {
         System.setProperty("aws.sessionToken", "top\nsecret");
         RollcallException failure = failure(() -> elb(0).describeLoadBalancers());
 
-        assertThat(failure.exit()).isEqualTo(69);
-        assertThat(failure).hasMessage("the call to AWS failed: IllegalArgumentException");
+        assertThat(failure.exit()).isEqualTo(78);
+        assertThat(failure).hasMessageStartingWith("aws.accessKeyId or its session token contains a line break");
         assertThat(Throwables.getStackTrace(failure)).as("with -vv").doesNotContain("secret");
     }
 
     @Test
     void aKeyThatCannotBeSentIsNotShown() {
-        AwsClients clients = clients(0, Map.of("AWS_ACCESS_KEY", "top\nsecret", "AWS_SECRET_KEY", "b"));
-        ElasticLoadBalancingClient elb = clients.client(ElasticLoadBalancingClient.builder());
-
-        assertThat(failure(elb::describeLoadBalancers)).hasMessage("the call to AWS failed: IllegalArgumentException");
+        assertThat(failure(Map.of("AWS_ACCESS_KEY", "top\nsecret", "AWS_SECRET_KEY", "b")))
+                .hasMessageStartingWith("AWS_ACCESS_KEY or its session token contains a line break")
+                .hasMessageNotContaining("secret");
     }
 
     @ParameterizedTest

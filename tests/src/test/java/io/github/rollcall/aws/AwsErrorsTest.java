@@ -99,7 +99,7 @@ class AwsErrorsTest {
                 failure(SdkClientException.create("Read timed out", new SocketTimeoutException("Read timed out")));
 
         assertThat(failure.exit()).isEqualTo(69);
-        assertThat(failure).hasMessage("AWS did not answer within --aws-timeout");
+        assertThat(failure).hasMessage("AWS did not respond within --aws-timeout");
     }
 
     @Test
@@ -130,32 +130,12 @@ class AwsErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "User: arn:aws:iam::1:user/x is not authorized to perform: sts:AssumeRole (Service: Sts, Status Code: 403, Request ID: r)"
-                        + "|77|the profile gives no AWS credentials: User: arn:aws:iam::1:user/x is not authorized to perform: sts:AssumeRole",
-                "Unable to execute HTTP request: Connection refused (SDK Attempt Count: 3)"
-                        + "|69|the profile gives no AWS credentials: Unable to execute HTTP request: Connection refused",
-                "To use Sso related properties in the 'a' profile, the 'sso' service module must be on the class path."
-                        + "|77|the profile gives no AWS credentials: To use Sso related properties in the 'a' profile, the 'sso' service"
-                        + " module must be on the class path",
-                "Failed to refresh process-based credentials."
-                        + "|69|the profile gives no AWS credentials: Failed to refresh process-based credentials",
-                "Profile file contained no credentials for profile 'default': ProfileFile(sections=[profiles], profiles=[])"
-                        + "|69|no AWS credentials: give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile"
-            })
-    void whyAProfileGivesNoCredentialsIsNamed(String reason, int exit, String message) {
-        String profile = "ProfileCredentialsProvider(profileName=a, profileFile=ProfileFile(sections=[profiles],"
-                + " profiles=[Profile(name=a, properties=[role_arn]), Profile(name=team:dev, properties=[region])]))";
-        RollcallException failure =
-                failure(SdkClientException.create("Unable to load credentials from any of the providers in the chain"
-                        + " AwsCredentialsProviderChain(credentialsProviders=[" + profile
-                        + ", ContainerCredentialsProvider(), InstanceProfileCredentialsProvider()]) : [" + profile
-                        + ": " + reason + ", ContainerCredentialsProvider(): Cannot fetch credentials from container,"
-                        + " InstanceProfileCredentialsProvider(): Failed to load credentials from IMDS.]"));
+    @CsvSource({"Failed to load credentials from IMDS., 69", "IMDS credentials have been disabled, 77"})
+    void aFailureOfTheSdksOwnChainIsClassified(String reason, int exit) {
+        RollcallException failure = failure(
+                SdkClientException.create("Unable to load credentials from any of the providers: [" + reason + "]"));
 
         assertThat(failure.exit()).isEqualTo(exit);
-        assertThat(failure).hasMessage(message);
+        assertThat(failure).hasMessageStartingWith("no AWS credentials: give the instance a role");
     }
 }

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Moto;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
@@ -28,16 +31,17 @@ class RenewableCredentialsTest {
 
     @ParameterizedTest
     @CsvSource({"ExpiredToken,2", "InvalidClientTokenId,2", "UnrecognizedClientException,2", "AccessDenied,1"})
-    void onlyRefusedOnesAreLookedForAgain(String code, int keys) {
-        Map<String, String> variables =
-                new HashMap<>(Map.of("AWS_ACCESS_KEY", "AKIAFIRST", "AWS_SECRET_KEY", "secret"));
+    void onlyRefusedOnesAreLookedForAgain(String code, int keys, @TempDir Path folder) throws IOException {
+        String profile = "[web]\naws_access_key_id = %s\naws_secret_access_key = secret\n";
+        Path file = Files.writeString(folder.resolve("credentials"), profile.formatted("AKIAFIRST"));
+        Map<String, String> variables = Map.of("AWS_PROFILE", "web", "AWS_SHARED_CREDENTIALS_FILE", file.toString());
         ElasticLoadBalancingClient elb = new AwsClients(
                         new AwsClients.Settings(Moto.REGION, aws.url(), Duration.ofSeconds(30), 0),
-                        new InstanceMetadataClient(Map.of()),
+                        new InstanceMetadataClient(Map.of("AWS_EC2_METADATA_DISABLED", "true")),
                         variables)
                 .client(ElasticLoadBalancingClient.builder());
         elb.describeLoadBalancers();
-        variables.put("AWS_ACCESS_KEY", "AKIASECOND");
+        Files.writeString(file, profile.formatted("AKIASECOND"));
         aws.error(READ, 1, 403, code, "The security token included in the request is not valid");
 
         assertThatThrownBy(elb::describeLoadBalancers).isInstanceOf(ElasticLoadBalancingException.class);

@@ -5,7 +5,6 @@ import static io.github.rollcall.harness.AwsProxy.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
-import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -104,7 +103,7 @@ class SecretsTest extends ElbPresenceScene {
                         .formatted(SECRET, TOKEN));
         aws.throttle("AssumeRole", 1);
 
-        Run run = process("--register-only", "-vv", "--elb", web)
+        InProcess.Run run = elbPresence("--register-only", "-vv", "--elb", web)
                 .env("AWS_ACCESS_KEY_ID", null)
                 .env("AWS_SECRET_ACCESS_KEY", null)
                 .env("AWS_CONFIG_FILE", config.toString())
@@ -132,7 +131,7 @@ class SecretsTest extends ElbPresenceScene {
                 """);
         aws.error("AssumeRole", ALWAYS, 403, "AccessDenied", "User is not authorized to perform: sts:AssumeRole");
 
-        Run run = process("--status", "--elb", "web", "--instance-id", id)
+        InProcess.Run run = elbPresence("--status", "--elb", "web", "--instance-id", id)
                 .env("AWS_ACCESS_KEY_ID", null)
                 .env("AWS_SECRET_ACCESS_KEY", null)
                 .env("AWS_CONFIG_FILE", config.toString())
@@ -141,12 +140,12 @@ class SecretsTest extends ElbPresenceScene {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(77);
         assertThat(run.err())
-                .contains("the profile gives no AWS credentials: User is not authorized to perform: sts:AssumeRole\n");
+                .contains("cannot assume the role arn:aws:iam::123456789012:role/operator", "perform: sts:AssumeRole");
     }
 
     @Test
     void emptyVariablesOfTheOriginalsAreNoCredentialsAndItSaysSo() {
-        Run run = process("--register-only", "--elb", "web", "--instance-id", id)
+        InProcess.Run run = elbPresence("--register-only", "--elb", "web", "--instance-id", id)
                 .env("AWS_ACCESS_KEY_ID", null)
                 .env("AWS_SECRET_ACCESS_KEY", null)
                 .env("AWS_ACCESS_KEY", "")
@@ -155,7 +154,7 @@ class SecretsTest extends ElbPresenceScene {
                 .run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(77);
-        assertThat(run.err()).contains("no AWS credentials: give the instance a role, or set AWS_ACCESS_KEY_ID");
+        assertThat(run.err()).contains("no AWS credentials: ", "give the instance a role, or set AWS_ACCESS_KEY_ID");
     }
 
     @Test

@@ -1,0 +1,108 @@
+package io.github.rollcall.aws;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+
+/** Builds SDK clients with the configured endpoint, proxy, timeout and retries. Instances are immutable. */
+@NullMarked
+final class ClientFactory {
+    /** An attempt may take this much longer than the timeout. An instance without CPU credits needs seconds for TLS. */
+    private static final Duration OWN_WORK = Duration.ofSeconds(10);
+
+    private final AwsClients.Settings settings;
+    private final AwsConfiguration configuration;
+    private final ProxyVariables proxies;
+    private final ExecutionInterceptor observer;
+
+    ClientFactory(
+            AwsClients.Settings settings,
+            AwsConfiguration configuration,
+            ProxyVariables proxies,
+            ExecutionInterceptor observer) {
+        this.settings = settings;
+        this.configuration = configuration;
+        this.proxies = proxies;
+        this.observer = observer;
+    }
+
+    <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
+            B builder, String region, AwsCredentialsProvider credentials, ExecutionInterceptor... guards) {
+        return AwsErrors.configuring(() -> {
+            Optional.ofNullable(settings.endpoint())
+                    .or(() -> configuration.endpoint(service(builder), region))
+                    .ifPresent(builder::endpointOverride);
+            if (configuration.usesFips()) {
+                builder.fipsEnabled(true);
+            }
+            if (configuration.usesDualStack()) {
+                builder.dualstackEnabled(true);
+            }
+            builder.region(Region.of(region)).credentialsProvider(credentials).overrideConfiguration(c -> {
+                c.apiCallAttemptTimeout(settings.attemptTimeout().plus(OWN_WORK))
+                        .defaultProfileFile(configuration.sdkProfile())
+                        .defaultProfileName("default")
+                        .retryStrategy(retryStrategy())
+                        .addExecutionInterceptor(observer)
+                        .addExecutionInterceptor(new AnswerCheck());
+                List.of(guards).forEach(c::addExecutionInterceptor);
+            });
+            return connected(builder, settings.attemptTimeout(), proxies);
+        });
+    }
+
+    /** Builds and discards a client, to load the classes that the first real client needs. It reads no files. */
+    static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> void warmUp(
+            B builder, ProxyVariables proxies) {
+        builder.region(Region.US_EAST_1)
+                .credentialsProvider(AnonymousCredentialsProvider.create())
+                .overrideConfiguration(c ->
+                        c.defaultProfileFile(AwsConfiguration.sdkProfile("")).defaultProfileName("default"));
+        connected(builder, Duration.ofSeconds(1), proxies);
+    }
+
+    /** Returns the name of a service without spaces, such as {@code ElasticLoadBalancingV2}. */
+    private static String service(AwsClientBuilder<?, ?> builder) {
+        return builder.getClass().getSimpleName().replaceAll("^Default|ClientBuilder$", "");
+    }
+
+    private RetryStrategy retryStrategy() {
+        return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .maxAttempts(settings.retries() + 1)
+                .retryOnException(AwsErrors::isThrottling)
+                .build();
+    }
+
+    private static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C connected(
+            B builder, Duration timeout, ProxyVariables proxies) {
+        // The SDK's default sets up TLS even for http URLs, and interprets NO_PROXY differently from the AWS CLI.
+        return builder.httpClient(UrlConnectionHttpClient.create(url -> connection(url, timeout, proxies)))
+                .build();
+    }
+
+    private static HttpURLConnection connection(URI url, Duration timeout, ProxyVariables proxies) {
+        try {
+            HttpURLConnection connection = proxies.open(url);
+            int millis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+            connection.setConnectTimeout(millis);
+            connection.setReadTimeout(millis);
+            return connection;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

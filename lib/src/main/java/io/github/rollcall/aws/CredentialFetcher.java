@@ -1,0 +1,106 @@
+package io.github.rollcall.aws;
+
+import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+
+/**
+ * Obtains credentials from a source. Each method throws {@link RollcallException} with {@link ExitCode#REFUSED} if the
+ * source refuses, and with a transient exit code if it is throttled or unreachable. Instances are thread-safe.
+ */
+@NullMarked
+final class CredentialFetcher {
+    private static final String ROLES = "iam/security-credentials/";
+
+    /** The SDK does not always tell when the credentials of a sign-in expire. They last at least this long. */
+    private static final Duration SIGN_IN_LIFETIME = Duration.ofMinutes(10);
+
+    private final ClientFactory clients;
+    private final String stsRegion;
+    private final InstanceMetadataClient metadata;
+    private final Duration timeout;
+
+    CredentialFetcher(ClientFactory clients, String stsRegion, InstanceMetadataClient metadata, Duration timeout) {
+        this.clients = clients;
+        this.stsRegion = stsRegion;
+        this.metadata = metadata;
+        this.timeout = timeout;
+    }
+
+    ExpiringCredentials assume(CredentialSource.Role role) {
+        AwsCredentials caller = role.source().fetch(this).credentials();
+        return new RoleAssumer(clients, stsRegion).assume(role, caller);
+    }
+
+    ExpiringCredentials assume(CredentialSource.WebIdentity role) {
+        return new RoleAssumer(clients, stsRegion).assume(role);
+    }
+
+    ExpiringCredentials run(CredentialSource.Command command) {
+        return new CredentialProcess(command, timeout).run();
+    }
+
+    ExpiringCredentials request(CredentialSource.Container container) {
+        return new ContainerEndpoint(container, timeout).credentials();
+    }
+
+    ExpiringCredentials signIn(CredentialSource.SignIn source) {
+        try (ProfileCredentialsProvider provider = ProfileCredentialsProvider.create(source.profile())) {
+            AwsCredentials credentials = provider.resolveCredentials();
+            return new ExpiringCredentials(
+                    credentials,
+                    credentials.expirationTime().orElseGet(() -> Instant.now().plus(SIGN_IN_LIFETIME)));
+        } catch (RuntimeException e) {
+            throw new RollcallException(
+                    ExitCode.REFUSED,
+                    "no AWS credentials: cannot sign in with profile " + Printable.quote(source.profile())
+                            + "; select a second profile with 'credential_process = aws configure export-credentials"
+                            + " --profile " + source.profile() + " --format process'",
+                    e);
+        }
+    }
+
+    ExpiringCredentials instanceRole() {
+        if (metadata.isDisabled()) {
+            throw noInstanceRole(ExitCode.REFUSED, "AWS_EC2_METADATA_DISABLED is true");
+        }
+        String role = metadata(ROLES)
+                .flatMap(names -> names.lines().findFirst())
+                .orElseThrow(() -> noInstanceRole(ExitCode.REFUSED, "this instance has no role"));
+        if (!role.matches("[\\w+=,.@-]{1,128}")) {
+            throw noInstanceRole(ExitCode.UNAVAILABLE, "the metadata service returned a malformed role name");
+        }
+        String document = metadata(ROLES + role).orElse("");
+        if (document.contains("\"AssumeRoleUnauthorizedAccess\"")) {
+            throw noInstanceRole(ExitCode.REFUSED, "EC2 may not assume the role " + role + "; check its trust policy");
+        }
+        return ExpiringCredentials.parse(document)
+                .orElseThrow(() -> noInstanceRole(
+                        ExitCode.UNAVAILABLE, "the metadata service returned no credentials for the role " + role));
+    }
+
+    private Optional<String> metadata(String path) {
+        try {
+            return metadata.readWithRetries(path);
+        } catch (RollcallException e) {
+            // The client's advice about --instance-id does not apply to credentials, but that about the hop limit does.
+            String reason = String.valueOf(e.getMessage()).replaceFirst("(; if |, or specify ).*", "");
+            throw new RollcallException(e.exit(), "no AWS credentials: " + reason + advice(), e);
+        }
+    }
+
+    private static RollcallException noInstanceRole(int exit, String reason) {
+        return new RollcallException(exit, "no AWS credentials: " + reason + advice());
+    }
+
+    private static String advice() {
+        return "; give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile";
+    }
+}

@@ -1,0 +1,90 @@
+package io.github.rollcall.aws;
+
+import io.github.rollcall.tool.CallerEnvironment;
+import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TextFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs the {@code credential_process} of a profile with limits on its time and output. The command line and the output
+ * never appear in a message, because they may contain secrets.
+ */
+@NullMarked
+final class CredentialProcess {
+    /** The process may need this long to start, in addition to the time for its own call to AWS. */
+    private static final Duration START_UP = Duration.ofSeconds(20);
+
+    private final CredentialSource.Command source;
+    private final Duration limit;
+
+    CredentialProcess(CredentialSource.Command source, Duration timeout) {
+        this.source = source;
+        limit = timeout.plus(START_UP);
+    }
+
+    ExpiringCredentials run() {
+        Process process = start();
+        try {
+            FutureTask<ExpiringCredentials> result = new FutureTask<>(() -> result(process));
+            new DaemonThreads("credential-process").newThread(result).start();
+            return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw failure(ExitCode.UNAVAILABLE, "did not finish within " + Durations.format(limit));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw failure(ExitCode.TEMPORARY, "was interrupted");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RollcallException known
+                    ? known
+                    : failure(ExitCode.UNAVAILABLE, "could not be read");
+        } finally {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    private Process start() {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", source.commandLine())
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        CallerEnvironment.restore(builder.environment());
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw failure(ExitCode.UNAVAILABLE, "could not be started: " + RollcallException.reason(e));
+        }
+    }
+
+    private ExpiringCredentials result(Process process) throws IOException, InterruptedException {
+        process.getOutputStream().close();
+        byte[] output = process.getInputStream().readNBytes(ExpiringCredentials.LARGEST_DOCUMENT + 1);
+        if (output.length > ExpiringCredentials.LARGEST_DOCUMENT) {
+            throw failure(ExitCode.REFUSED, "printed more than 64 KiB");
+        }
+        int exit = process.waitFor();
+        if (exit != 0) {
+            throw failure(ExitCode.REFUSED, "exited with " + exit + "; run it in a shell to see its error");
+        }
+        return ExpiringCredentials.parse(TextFiles.decode(output))
+                .orElseThrow(
+                        () -> failure(ExitCode.REFUSED, "did not print JSON with AccessKeyId and SecretAccessKey"));
+    }
+
+    private RollcallException failure(int exit, String what) {
+        return new RollcallException(
+                exit,
+                "no AWS credentials: the credential_process of profile " + Printable.quote(source.profile()) + " "
+                        + what);
+    }
+}

@@ -1,0 +1,123 @@
+package io.github.rollcall.aws;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+
+/** The one place from which credentials are obtained. If it fails, no other source is tried. */
+@NullMarked
+sealed interface CredentialSource {
+    /** Returns a text that differs between sources that may have different identities. It is not for printing. */
+    String identity();
+
+    /** Obtains current credentials from this source. */
+    ExpiringCredentials fetch(CredentialFetcher fetcher);
+
+    /** An access key from variables or from a file. */
+    record Keys(AwsCredentials credentials) implements CredentialSource {
+        @Override
+        public String identity() {
+            return "key " + credentials.accessKeyId();
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return ExpiringCredentials.permanent(credentials);
+        }
+    }
+
+    /** A role that is assumed with the credentials of another source. */
+    record Role(
+            String arn,
+            Optional<String> sessionName,
+            Optional<String> externalId,
+            Optional<Integer> seconds,
+            CredentialSource source)
+            implements CredentialSource {
+        @Override
+        public String identity() {
+            return "role " + arn + " " + source.identity();
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return fetcher.assume(this);
+        }
+    }
+
+    /** A role that is assumed with an OpenID Connect token, as on Amazon EKS. */
+    record WebIdentity(String arn, Optional<String> sessionName, Path tokenFile) implements CredentialSource {
+        @Override
+        public String identity() {
+            return "web " + arn;
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return fetcher.assume(this);
+        }
+    }
+
+    /** The {@code credential_process} of a profile. */
+    record Command(String profile, String commandLine) implements CredentialSource {
+        @Override
+        public String identity() {
+            return "process " + profile + " " + commandLine;
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return fetcher.run(this);
+        }
+    }
+
+    /**
+     * A profile that signs in interactively, which an optional module of the SDK resolves.
+     *
+     * @param account the settings that select the account and the role
+     */
+    record SignIn(String profile, String account) implements CredentialSource {
+        @Override
+        public String identity() {
+            return "sign-in " + profile + " " + account;
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return fetcher.signIn(this);
+        }
+    }
+
+    /** The credentials endpoint of Amazon ECS or of EKS Pod Identity. */
+    record Container(URI url, Optional<String> token, Optional<Path> tokenFile) implements CredentialSource {
+        @Override
+        public String identity() {
+            return "container " + url + " " + token + " " + tokenFile;
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return fetcher.request(this);
+        }
+
+        @Override
+        public String toString() {
+            return "Container[" + url + "]";
+        }
+    }
+
+    /** The role of this EC2 instance. */
+    record InstanceRole() implements CredentialSource {
+        @Override
+        public String identity() {
+            return "instance";
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return fetcher.instanceRole();
+        }
+    }
+}
