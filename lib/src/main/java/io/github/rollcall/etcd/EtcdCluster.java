@@ -1,6 +1,7 @@
 package io.github.rollcall.etcd;
 
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.cluster.Member;
@@ -59,6 +60,23 @@ public final class EtcdCluster {
                 answer.getLeader(),
                 answer.getRaftAppliedIndex(),
                 answer.getIsLearner());
+    }
+
+    /** Returns the size in bytes of the endpoint's database file, which is what etcd compares with its quota. */
+    public long databaseSize() {
+        return etcd.ask(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                .getDbSize();
+    }
+
+    /**
+     * Transfers leadership. The endpoint must be the current leader.
+     *
+     * @param id the voting member that becomes the leader
+     */
+    public void moveLeader(long id) {
+        etcd.ask(
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                MoveLeaderRequest.newBuilder().setTargetID(id).build());
     }
 
     private static EtcdMembership membership(long clusterId, List<Member> members) {

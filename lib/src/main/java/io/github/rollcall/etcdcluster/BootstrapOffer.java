@@ -1,40 +1,82 @@
 package io.github.rollcall.etcdcluster;
 
-import com.google.gson.Gson;
-import com.google.gson.annotations.SerializedName;
-import java.util.Objects;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a node that has no data publishes at its peer port while it waits to be one of the first of a new cluster. Immutable.
+ * What a node without data publishes on its peer port while it waits to found a cluster. Immutable.
  *
- * <p>Plain HTTP, also where etcd's peer ports have TLS: nothing in it is secret, and a forged one can at most have a
- * cluster started of the very instances that EC2 names, as the list has to be the asker's own.
+ * <p>The offer uses plain HTTP even if etcd's peer ports use TLS. It contains no secret, and a forged offer cannot add a stranger to
+ * the cluster, because each node compares it with the list that it derived from EC2.
  *
- * @param list the {@code initial-cluster} that it would start with, or null while it does not see the whole group
- * @param decided whether it has decided, and starts etcd with these
+ * <p>Version 0.2.0 reads {@code initialCluster}, {@code token} and {@code decided}, and ignores other fields. A restore changes
+ * only the token, so a 0.2.0 node sees a different cluster and waits instead of founding an empty one.
+ *
+ * @param list the {@code initial-cluster} that the node would start with, or null if the node is not ready to found a cluster
+ * @param decided true once the node is about to start etcd with this list and token
+ * @param obstacle why the node has no list, or null if it does not see the whole group yet
  */
-record BootstrapOffer(@SerializedName("initialCluster") String list, String token, boolean decided) {
+@NullMarked
+record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nullable String obstacle) {
     static final String PATH = "/rollcall/first-node";
 
-    /** @throws RuntimeException when the text is none: of what kind depends on what is wrong */
+    BootstrapOffer(@Nullable String list, String token, boolean decided) {
+        this(list, token, decided, null);
+    }
+
+    /**
+     * Parses an offer.
+     *
+     * @throws RuntimeException if the text is not an offer
+     */
     static BootstrapOffer of(String json) {
-        BootstrapOffer offer = new Gson().fromJson(json, BootstrapOffer.class);
-        Objects.requireNonNull(offer.token);
-        return offer;
+        JsonObject fields = JsonParser.parseString(json).getAsJsonObject();
+        String token = text(fields, "token");
+        if (token == null) {
+            throw new JsonParseException("the offer has no token");
+        }
+        boolean decided = Boolean.parseBoolean(text(fields, "decided"));
+        return new BootstrapOffer(text(fields, "initialCluster"), token, decided, text(fields, "obstacle"));
     }
 
-    String words() {
-        return list == null
-                ? "does not see the whole group yet"
-                : "would start another cluster: " + list + ", token " + token;
+    private static @Nullable String text(JsonObject fields, String name) {
+        JsonElement value = fields.get(name);
+        return value == null || value.isJsonNull()
+                ? null
+                : value.getAsJsonPrimitive().getAsString();
     }
 
-    /** Whether it would start the same cluster: etcd makes the cluster's id of the list and the token. */
+    String toJson() {
+        JsonObject fields = new JsonObject();
+        if (list != null) {
+            fields.addProperty("initialCluster", list);
+        }
+        fields.addProperty("token", token);
+        fields.addProperty("decided", decided);
+        if (obstacle != null) {
+            fields.addProperty("obstacle", obstacle);
+        }
+        return fields.toString();
+    }
+
+    /** Returns a phrase that explains a disagreement, to follow the node's name. */
+    String describe() {
+        if (list != null) {
+            return "would start another cluster: " + list + ", token " + token;
+        }
+        return obstacle != null ? obstacle : "does not see the whole group yet";
+    }
+
+    /** Returns true if the node would start the same cluster. etcd derives the cluster id from the list and the token. */
     boolean agreesWith(String otherList, String otherToken) {
         return otherList.equals(list) && otherToken.equals(token);
     }
 
-    /** Whether it may start etcd with another list, or has. Without a list of its own it can only follow one, and publishes that first. */
+    /** Returns true if the node may start a different cluster. A node without a list publishes one before it starts etcd. */
     boolean objectsTo(String otherList, String otherToken) {
         return list != null && !agreesWith(otherList, otherToken);
     }

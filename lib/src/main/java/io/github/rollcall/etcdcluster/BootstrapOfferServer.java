@@ -1,6 +1,5 @@
 package io.github.rollcall.etcdcluster;
 
-import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.tool.DaemonThreads;
@@ -37,7 +36,7 @@ final class BootstrapOfferServer implements AutoCloseable {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        byte[] body = new Gson().toJson(published).getBytes(StandardCharsets.UTF_8);
+        byte[] body = published.toJson().getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().set("Connection", "close");
             exchange.sendResponseHeaders(200, body.length);

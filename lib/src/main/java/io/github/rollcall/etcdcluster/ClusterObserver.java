@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  *
  * @param endpoints further client URLs to ask, where a cluster is expected
  * @param me this instance, or null for a machine that is no member
- * @param isToStart whether etcd is to be started, which needs the data directory, and without data the group
  */
 record ClusterObserver(
         ClusterOptions options,
@@ -28,8 +27,40 @@ record ClusterObserver(
         InstanceIdentity me,
         ScalingGroupReader groups,
         Prober prober,
-        boolean isToStart,
+        Purpose purpose,
         DecisionLog log) {
+
+    /** What the observation is for. This determines which sources are required. */
+    enum Purpose {
+        /** A start needs the data directory. Without data, it also needs the group and EC2's state of every member. */
+        START,
+        /** A task that concerns only this node's member works without the data directory and without AWS. */
+        OWN_MEMBER,
+        /** A task that concerns all members needs the group and EC2's state of every member. */
+        ALL_MEMBERS
+    }
+
+    /** Returns what this instance knows without reading its disk or calling AWS. */
+    ClusterView local() {
+        String address = me == null ? null : ownAddress();
+        if (address == null) {
+            throw addressUnknown();
+        }
+        return new ClusterView(me.id(), address, DataDirectory.NO_DATA, noGroup(), options, List.of());
+    }
+
+    /** Prefers IPv4, as EC2 does. */
+    private String ownAddress() {
+        return me.privateIp() != null ? me.privateIp() : me.ipv6();
+    }
+
+    private ScalingGroup noGroup() {
+        return new ScalingGroup(groups.name(), 0, List.of(), Set.of());
+    }
+
+    private static RollcallException addressUnknown() {
+        return new RollcallException(ExitCode.TEMPORARY, "this instance's private address is not known yet");
+    }
 
     /** Everything, for a node that publishes no offer. */
     ClusterView observe() {
@@ -41,23 +72,22 @@ record ClusterObserver(
         if (me == null) {
             return new ClusterView("", "", DataDirectory.NO_DATA, groups.read(), options, List.of());
         }
-        // As EC2 has it: IPv4 where there is one.
-        String ownAddress = me.privateIp() != null ? me.privateIp() : me.ipv6();
-        DataDirectory data = data();
+        String ownAddress = ownAddress();
+        DataDirectory data = purpose == Purpose.ALL_MEMBERS ? DataDirectory.NO_DATA : data();
         ScalingGroup group;
         try {
             group = groups.read();
         } catch (RollcallException f) {
-            if (isToStart && !data.isInitialised() || ownAddress == null) {
+            if ((purpose != Purpose.OWN_MEMBER && !data.isInitialised()) || ownAddress == null) {
                 throw f;
             }
             log.warn("continuing without the Auto Scaling group", f.getMessage());
-            group = new ScalingGroup(groups.name(), 0, List.of(), Set.of());
+            group = noGroup();
         }
         GroupInstance self = group.byId(me.id());
         String address = self != null && self.address() != null ? self.address() : ownAddress;
         if (address == null) {
-            throw new RollcallException(ExitCode.TEMPORARY, "this instance's private address is not known yet");
+            throw addressUnknown();
         }
         return new ClusterView(me.id(), address, data, group, options, List.of());
     }
@@ -66,7 +96,7 @@ record ClusterObserver(
         try {
             return DataDirectory.read(options.dataDir(), options.walDir());
         } catch (RollcallException f) {
-            if (isToStart) {
+            if (purpose == Purpose.START) {
                 throw f;
             }
             // A node whose disk has failed is to be able to leave.
@@ -96,13 +126,13 @@ record ClusterObserver(
                 .forEach(found::add);
         List<EtcdMember> members = Stream.concat(listed(found), onDisk.stream()).toList();
         // A member with its data where the cluster lists it restarts whatever EC2 knows of the others.
-        boolean needsMore = (isToStart || me == null)
+        boolean needsMore = purpose != Purpose.OWN_MEMBER
                 && members.stream()
                         .anyMatch(m -> !data.isInitialised()
                                 || m.id() == data.memberId() && !m.peerUrls().contains(known.peerUrl()));
         ScalingGroup group =
                 needsMore ? groups.withMembersElsewhere(known.group(), members, options.urls()) : known.group();
-        return new ClusterView(known.id(), known.address(), data, group, options, found);
+        return new ClusterView(known.id(), known.address(), data, group, options, found, known.origin());
     }
 
     private static Stream<EtcdMember> listed(List<ProbeResult> found) {

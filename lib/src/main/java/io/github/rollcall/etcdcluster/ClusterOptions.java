@@ -2,12 +2,11 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdUrls;
-import io.github.rollcall.etcd.PemFiles;
+import io.github.rollcall.etcdcluster.PeerTls.PemPaths;
 import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 
 /** What a node's etcd and its cluster are like, the same on every node of a group but for the folders. Part of a command by {@code @Mixin}. */
@@ -15,9 +14,14 @@ public final class ClusterOptions extends OptionGroup {
     /** After 7 s an etcd without a leader answers that its own time is over, which could be anything. */
     private static final Duration LONGEST_PEER_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final String PROXY_ASG = "PROXY_ASG";
+
     static final Path DEFAULT_DATA_DIR = Path.of("/var/lib/etcd");
 
-    @Option(names = "--asg", paramLabel = "NAME", description = "The Auto Scaling group (default: this instance's).")
+    @Option(
+            names = "--asg",
+            paramLabel = "NAME",
+            description = "The Auto Scaling group (default: PROXY_ASG, else this instance's group).")
     private String asg;
 
     @Option(
@@ -31,7 +35,7 @@ public final class ClusterOptions extends OptionGroup {
             names = "--wal-dir",
             paramLabel = "DIR",
             defaultValue = "${env:ETCD_WAL_DIR}",
-            description = "etcd's separate directory for its log, if it has one (default: ETCD_WAL_DIR).")
+            description = "etcd's write-ahead log directory, if it is separate (default: ETCD_WAL_DIR).")
     private Path walDir;
 
     @Option(
@@ -48,13 +52,19 @@ public final class ClusterOptions extends OptionGroup {
             description = "Scheme of peer URLs (default: ETCD_PEER_SCHEME, else http).")
     private String peerScheme;
 
-    @Option(names = "--client-port", paramLabel = "PORT", description = "Port for clients (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--client-port",
+            paramLabel = "PORT",
+            description = "etcd's client port (default: ${DEFAULT-VALUE}).")
     private int clientPort = 2379;
 
-    @Option(names = "--peer-port", paramLabel = "PORT", description = "Port for members (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--peer-port", paramLabel = "PORT", description = "etcd's peer port (default: ${DEFAULT-VALUE}).")
     private int peerPort = 2380;
 
-    @Option(names = "--listen", paramLabel = "any|private", description = "Addresses to listen on (default: any).")
+    @Option(
+            names = "--listen",
+            paramLabel = "any|private",
+            description = "Make etcd listen on all addresses or only on the private address (default: any).")
     Listen listen = Listen.ANY;
 
     enum Listen {
@@ -65,27 +75,63 @@ public final class ClusterOptions extends OptionGroup {
     @Option(names = "--token", paramLabel = "NAME", description = "Initial cluster token (default: the group's name).")
     String token;
 
-    @Option(names = "--max-members", paramLabel = "N", description = "The largest cluster (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--max-members",
+            paramLabel = "N",
+            description = "Maximum number of members (default: ${DEFAULT-VALUE}).")
     int maxMembers = 7;
 
-    @Option(names = "--learner", description = "Join as a learner, to be made a voting member by --promote.")
+    @Option(names = "--learner", description = "Join as a learner; run --promote after etcd has started.")
     boolean learner;
 
-    @Option(names = "--peer-timeout", paramLabel = "DURATION", description = "Time for one question (default: 2s).")
+    @Option(
+            names = "--peer-timeout",
+            paramLabel = "DURATION",
+            description = "Timeout of one request to another node (default: 2s).")
     private Duration peerTimeout = Duration.ofSeconds(2);
 
-    @Option(names = "--peer-cacert", paramLabel = "FILE", description = "CAs for peer ports (default: as --cacert).")
+    @Option(
+            names = "--peer-cacert",
+            paramLabel = "FILE",
+            description = "CAs to trust on peer ports (default: ETCD_PEER_TRUSTED_CA_FILE, else --cacert).")
     private Path peerCacert;
 
-    @Option(names = "--peer-cert", paramLabel = "FILE", description = "Certificate for peer ports (default: --cert).")
+    @Option(
+            names = "--peer-cert",
+            paramLabel = "FILE",
+            description = "Certificate for peer ports (default: ETCD_PEER_CERT_FILE, else --cert).")
     private Path peerCert;
 
-    @Option(names = "--peer-key", paramLabel = "FILE", description = "That certificate's key (default: as --key).")
+    @Option(
+            names = "--peer-key",
+            paramLabel = "FILE",
+            description = "Key of that certificate (default: ETCD_PEER_KEY_FILE, else --key).")
     private Path peerKey;
 
-    /** The group's name, or null for the one that this instance is in. */
+    @Option(
+            names = "--restore",
+            paramLabel = "latest|KEY|never",
+            description = "If no instance has data: restore the newest backup, restore the backup KEY, or found an"
+                    + " empty cluster (default: exit with 78 if there are backups).")
+    private String restore;
+
+    /** Returns the group that {@code --asg} or {@code PROXY_ASG} names, or null for this instance's own group. */
     public String group() {
-        return asg;
+        return asg == null && isProxy() ? environment().get(PROXY_ASG) : asg;
+    }
+
+    /** Returns true if {@code PROXY_ASG} is set. This machine is then a client of that group's cluster and never a member. */
+    public boolean isProxy() {
+        return !environment().getOrDefault(PROXY_ASG, "").isBlank();
+    }
+
+    RestoreChoice restore() {
+        return RestoreChoice.of(restore);
+    }
+
+    /** Returns the environment variables, which etcd is expected to share. */
+    Map<String, String> variables() {
+        return environment();
     }
 
     /** Whether the operator says where etcd has its data. An empty variable does not, and etcd ignores it, too. */
@@ -118,19 +164,21 @@ public final class ClusterOptions extends OptionGroup {
         Map.of("--client-port", clientPort, "--peer-port", peerPort)
                 .forEach((option, port) -> check(
                         port >= 1 && port <= 65_535, option + " is " + port + ": expected a number from 1 to 65535"));
-        check(clientPort != peerPort, "--client-port and --peer-port are both " + peerPort + ": they have to differ");
+        check(
+                clientPort != peerPort,
+                "--client-port and --peer-port are both " + peerPort + "; they must be different");
         check(maxMembers >= 1, "--max-members is " + maxMembers + ": expected at least 1");
         check(
                 !peerTimeout.isZero() && peerTimeout.compareTo(LONGEST_PEER_TIMEOUT) <= 0,
                 "--peer-timeout is out of range: expected up to 5s, such as 2s");
-        check((peerCert == null) == (peerKey == null), "--peer-cert and --peer-key go together");
+        check((peerCert == null) == (peerKey == null), "--peer-cert and --peer-key must be used together");
     }
 
     Prober prober(EtcdOptions etcd) {
-        SSLContext tls = PemFiles.sslContext(
-                peerCacert == null ? etcd.trust() : peerCacert,
-                peerCert == null ? etcd.certificate() : peerCert,
-                peerCert == null ? etcd.key() : peerKey);
-        return new Prober(etcd, tls.getSocketFactory(), peerTimeout);
+        PeerTls tls = PeerTls.of(
+                new PemPaths(peerCacert, peerCert, peerKey),
+                peerScheme.equals("https") ? environment() : Map.of(),
+                new PemPaths(etcd.trust(), etcd.certificate(), etcd.key()));
+        return new Prober(etcd, tls, peerTimeout);
     }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
  *
  * @param address where other members reach this instance
  * @param probes what was found of etcd on each instance, this one included, and at each URL of members elsewhere
+ * @param origin the data that a new cluster would start with
  */
 record ClusterView(
         String id,
@@ -26,9 +27,57 @@ record ClusterView(
         DataDirectory data,
         ScalingGroup group,
         ClusterOptions options,
-        List<ProbeResult> probes) {
+        List<ProbeResult> probes,
+        Origin origin) {
     static final Comparator<ProbeResult> BY_APPLIED_INDEX =
             Comparator.comparing(s -> s.status() == null ? 0 : s.status().appliedIndex(), Long::compareUnsigned);
+
+    ClusterView(
+            String id,
+            String address,
+            DataDirectory data,
+            ScalingGroup group,
+            ClusterOptions options,
+            List<ProbeResult> probes) {
+        this(id, address, data, group, options, probes, new Origin.Empty());
+    }
+
+    ClusterView withOrigin(Origin other) {
+        return new ClusterView(id, address, data, group, options, probes, other);
+    }
+
+    /** Returns the token that a new cluster with these members and this view's origin would have. */
+    String foundingToken(String initialCluster) {
+        return origin.token(token(), initialCluster);
+    }
+
+    Kind kindOf(ProbeResult probe) {
+        // If the store has backups, founders may have restored any of them. BootstrapRules then checks the exact token.
+        return probe.kind(list -> origin instanceof Origin.Empty ? list.isFounding(token()) : isUnstarted(list));
+    }
+
+    /** Returns true if the list could be that of founders with any token: all members are named, and none has ever served. */
+    private static boolean isUnstarted(EtcdMembership list) {
+        List<Long> ids = list.members().stream().map(EtcdMember::id).toList();
+        return !ids.isEmpty()
+                && list.members().stream()
+                        .noneMatch(m -> m.hasStarted() || m.name().isEmpty())
+                && list.clusterId() == EtcdMembership.clusterId(ids);
+    }
+
+    /** Returns the member lists that could be those of founders. */
+    List<EtcdMembership> unstartedLists() {
+        return probes.stream()
+                .map(ProbeResult::list)
+                .filter(list -> list != null && isUnstarted(list))
+                .toList();
+    }
+
+    /** Returns true if this node has no data and no member of a cluster that ever had a quorum responds. */
+    boolean mayFound() {
+        return !data.isInitialised()
+                && probes.stream().allMatch(p -> p.status() == null && (p.list() == null || isUnstarted(p.list())));
+    }
 
     EtcdUrls urls() {
         return options.urls();
@@ -87,9 +136,7 @@ record ClusterView(
     }
 
     List<ProbeResult> found(Kind... kinds) {
-        return probes.stream()
-                .filter(s -> Set.of(kinds).contains(s.kind(token())))
-                .toList();
+        return probes.stream().filter(s -> Set.of(kinds).contains(kindOf(s))).toList();
     }
 
     /** What was found at a peer URL, or null where it was not probed. */
@@ -122,7 +169,7 @@ record ClusterView(
     EtcdMembership listedBy(Predicate<ProbeResult> condition) {
         return probes.stream()
                 .filter(x -> x.list() != null && condition.test(x))
-                .max(Comparator.comparing((ProbeResult x) -> x.kind(token()) == Kind.SERVING)
+                .max(Comparator.comparing((ProbeResult x) -> kindOf(x) == Kind.SERVING)
                         .thenComparing(BY_APPLIED_INDEX))
                 .map(ProbeResult::list)
                 .orElse(null);
@@ -191,7 +238,7 @@ record ClusterView(
     /** What was found where a member is listed, or null where that was not probed. */
     private Kind kindAt(EtcdMember m) {
         ProbeResult found = at(m.peerUrls().get(0));
-        return found == null ? null : found.kind(token());
+        return found == null ? null : kindOf(found);
     }
 
     static int voters(EtcdMembership cluster) {
@@ -251,17 +298,17 @@ record ClusterView(
                 .map(m -> m.label() + " ("
                         + (isGone(m)
                                 ? "its instance is gone"
-                                : Objects.requireNonNullElse(kindAt(m), "no member of this cluster answers"))
+                                : Objects.requireNonNullElse(kindAt(m), "no member of this cluster responds"))
                         + ")")
                 .collect(Collectors.joining(", "));
     }
 
     String findings() {
         String all = probes.stream()
-                .map(x -> x.who() + " (" + x.kind(token())
+                .map(x -> x.who() + " (" + kindOf(x)
                         + (x.clusterId() == 0 ? "" : ", cluster " + Long.toHexString(x.clusterId()))
                         + ")")
                 .collect(Collectors.joining(", "));
-        return all.isEmpty() ? "no instance to ask" : all;
+        return all.isEmpty() ? "no instances" : all;
     }
 }

@@ -47,7 +47,7 @@ record DataDirectory(
         Path wal = walDir == null ? dataDir.resolve("member/wal") : walDir;
         for (Path dir : List.of(dataDir, wal)) {
             if (Files.isSymbolicLink(dir) && !Files.exists(dir)) {
-                String sentence = dir + " is a link to what is not there: is its disk not mounted?";
+                String sentence = dir + " is a broken symbolic link; check that the disk is mounted";
                 throw new RollcallException(ExitCode.CONFIG, sentence, new NoSuchElementException());
             }
         }
@@ -76,8 +76,8 @@ record DataDirectory(
             if (!Files.isWritable(existing)) {
                 throw new RollcallException(
                         ExitCode.CONFIG,
-                        existing + " may not be written to, and etcd's data would be there: check its owner, and"
-                                + " ReadWritePaths= of a systemd unit; this node was not added",
+                        existing + " is not writable, so etcd could not store its data; check its owner and the"
+                                + " unit's ReadWritePaths=. This node was not added",
                         new NoSuchElementException());
             }
         }
@@ -90,8 +90,8 @@ record DataDirectory(
         if (!Files.notExists(db) && Files.size(db) > 0 && hasMembers(db)) {
             throw new RollcallException(
                     ExitCode.DATA,
-                    db + " is a member's, and there is no write-ahead log in " + wal
-                            + ": mount its disk, or give etcd's own --wal-dir; if the log is lost, move " + dataDir
+                    db + " belongs to a member, but there is no write-ahead log in " + wal
+                            + "; mount its disk, or set --wal-dir as for etcd. If the log is lost, move " + dataDir
                             + " away to join as a new member",
                     new NoSuchElementException());
         }
@@ -124,9 +124,8 @@ record DataDirectory(
         } catch (InvalidProtocolBufferException | RuntimeException e) {
             throw new RollcallException(
                     ExitCode.DATA,
-                    file + " is no write-ahead log of etcd, or a damaged one: if the other members have a quorum, move "
-                            + dataDir + " away to join as a new member; if not, restore it from a backup or a snapshot"
-                            + " (etcdutl snapshot restore; with etcd 3.4, etcdctl)",
+                    file + " is damaged or is not an etcd write-ahead log. If the other members have a quorum, move "
+                            + dataDir + " away to join as a new member. Otherwise see docs/etcd-recovery.md",
                     e);
         }
     }
@@ -141,6 +140,9 @@ record DataDirectory(
      */
     private static UnknownFieldSet metadata(ByteBuffer log) throws InvalidProtocolBufferException {
         int length = log.getInt(16);
+        if (length < 0 || length > log.limit() - 24) {
+            throw new InvalidProtocolBufferException("the record length " + length + " is out of range");
+        }
         UnknownFieldSet record = UnknownFieldSet.parseFrom(ByteString.copyFrom(log.position(24), length));
         return UnknownFieldSet.parseFrom(
                 record.getField(3).getLengthDelimitedList().get(0));

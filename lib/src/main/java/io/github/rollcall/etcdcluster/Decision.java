@@ -1,37 +1,34 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node has to do about its place in the cluster, and why. Immutable.
+ * The next step for a node, and the reason for it. Immutable.
  *
- * @param member whom a change is about, or null
- * @param initialCluster what etcd has to start with, or null
- * @param exit the exit code of a refusal, and of a wait that lasts too long; 0 for all others
+ * <p>Each implementation has exactly one {@link Verdict}, so that a switch expression over {@link #verdict()} is checked for
+ * exhaustiveness on Java 17, which has no patterns in switches.
  */
-record Decision(Verdict verdict, String reason, EtcdMember member, String initialCluster, int exit) {
-    /** What to do. After a change another observation follows, so that a crash after any step leads to the same end. */
+@NullMarked
+sealed interface Decision {
+    /** The kinds of decision, under the names that appear in the log. */
     enum Verdict {
-        /** Start etcd as one of the first members of a new cluster. */
         NEW,
-        /** Start etcd as the member that is listed already, and has never started. */
+        RESTORE,
         REJOIN,
         RESTART,
         JOIN,
-        /** Correct the address at which this node's member is listed, so that the others reach it again. */
         UPDATE_PEER_URL,
-        /** Remove a member whose instance is gone for good. */
         EJECT,
-        /** Remove the member that this node used to be; it joins as a new one. */
         REPLACE,
         LEAVE,
         PROMOTE,
         DONE,
         WAIT,
-        /** Do nothing until the operator has corrected what is wrong. */
         REFUSE;
 
         @Override
@@ -40,30 +37,171 @@ record Decision(Verdict verdict, String reason, EtcdMember member, String initia
         }
     }
 
-    static Decision start(Verdict as, String initialCluster, String reason) {
-        return new Decision(as, reason, null, initialCluster, ExitCode.OK);
+    Verdict verdict();
+
+    String reason();
+
+    /** Returns the exit code if this decision is final. It is 0 unless the node has to wait or is refused. */
+    default int exit() {
+        return ExitCode.OK;
     }
 
-    static Decision change(Verdict change, EtcdMember member, String reason) {
-        return new Decision(change, reason, member, null, ExitCode.OK);
+    /** Start etcd as a founder of an empty cluster. */
+    record New(String reason, String initialCluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.NEW;
+        }
     }
 
-    static Decision notYet(String reason) {
-        return without(ExitCode.TEMPORARY, reason);
+    /** Restore a backup, and start etcd as a founder of a cluster with that data. */
+    record Restore(String reason, String initialCluster, Origin.FromBackup origin) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.RESTORE;
+        }
     }
 
-    static Decision refuse(String reason) {
-        return without(ExitCode.CONFIG, reason);
+    /** Start etcd as the member that is already listed and has never started. */
+    record Rejoin(String reason, EtcdMembership cluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.REJOIN;
+        }
     }
 
-    /** Nothing can be done now. @param exit whether that may pass by itself, as {@link RollcallException#isTransient()} */
-    static Decision without(int exit, String reason) {
-        boolean mayPass = new RollcallException(exit, reason).isTransient();
-        return new Decision(mayPass ? Verdict.WAIT : Verdict.REFUSE, reason, null, null, exit);
+    /** Start etcd with the existing data. */
+    record Restart(String reason, String initialCluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.RESTART;
+        }
     }
 
-    /** What a wait or a refusal ends with. */
-    RollcallException failure() {
-        return new RollcallException(exit, reason);
+    /** Add this node to the cluster. */
+    record Join(String reason, EtcdMembership cluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.JOIN;
+        }
+    }
+
+    /** A change to one listed member. */
+    sealed interface Change extends Decision {
+        EtcdMember member();
+    }
+
+    /** Correct the peer URL of this node's member, so that the other members reach it again. */
+    record UpdatePeerUrl(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.UPDATE_PEER_URL;
+        }
+    }
+
+    /** Remove a member whose instance is terminated. */
+    record Eject(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.EJECT;
+        }
+    }
+
+    /** Remove this node's previous member, whose data is lost. The node then joins as a new member. */
+    record Replace(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.REPLACE;
+        }
+    }
+
+    /** Remove this node's member at the operator's request. */
+    record Leave(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.LEAVE;
+        }
+    }
+
+    /** Make this node's learner a voting member. */
+    record Promote(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.PROMOTE;
+        }
+    }
+
+    /** Nothing needs to be changed. */
+    record Done(String reason) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.DONE;
+        }
+    }
+
+    /** A decision that ends the current attempt without a change. */
+    sealed interface Halt extends Decision {
+        RollcallException failure();
+    }
+
+    /** Wait for a fault that may be temporary. */
+    record Wait(String reason, int exit) implements Halt {
+        Wait(String reason) {
+            this(reason, ExitCode.TEMPORARY);
+        }
+
+        @Override
+        public Verdict verdict() {
+            return Verdict.WAIT;
+        }
+
+        @Override
+        public RollcallException failure() {
+            return new RollcallException(exit, reason);
+        }
+    }
+
+    /**
+     * Wait for something that every healthy first start waits for, such as an instance that is still booting.
+     *
+     * @param advice what the operator should check; it is shown only if the wait times out
+     */
+    record WaitForBoot(String reason, String advice) implements Halt {
+        @Override
+        public Verdict verdict() {
+            return Verdict.WAIT;
+        }
+
+        @Override
+        public int exit() {
+            return ExitCode.TEMPORARY;
+        }
+
+        @Override
+        public RollcallException failure() {
+            return new RollcallException(exit(), reason + "; " + advice, new Retries.ExpectedWait());
+        }
+    }
+
+    /** Do nothing until the operator has corrected the problem. */
+    record Refuse(String reason, int exit) implements Halt {
+        Refuse(String reason) {
+            this(reason, ExitCode.CONFIG);
+        }
+
+        @Override
+        public Verdict verdict() {
+            return Verdict.REFUSE;
+        }
+
+        @Override
+        public RollcallException failure() {
+            return new RollcallException(exit, reason);
+        }
+    }
+
+    /** Returns a wait if the exit code is that of a transient failure, and a refusal otherwise. */
+    static Halt halt(int exit, String reason) {
+        return new RollcallException(exit, reason).isTransient() ? new Wait(reason, exit) : new Refuse(reason, exit);
     }
 }

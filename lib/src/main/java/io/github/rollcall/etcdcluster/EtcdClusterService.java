@@ -2,109 +2,144 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
-import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code etcd-aws-cluster} does. Each method ends at once when the shutdown is requested: nothing is printed
- * then, and what was begun goes on at the next start. Each throws a {@link RollcallException} when it is refused or its time is over,
- * and when the options do not fit together. Not thread-safe.
+ * The one-shot tasks of {@code etcd-aws-cluster}. Not thread-safe.
  *
+ * <p>Each method throws a {@link RollcallException} if the options are invalid, the task is refused, the time is over, or a shutdown
+ * is requested. An interrupted task continues at the next start.
+ *
+ * @param options the settings of this node and its cluster
+ * @param etcd the credentials for etcd's client ports
  * @param me this instance, or null for {@link Mode#CLIENT}
- * @param patience how long it is retried what may pass
+ * @param groups reads the Auto Scaling group
+ * @param patience how long transient failures are retried
+ * @param shutdown stops the task
  */
+@NullMarked
 public record EtcdClusterService(
         ClusterOptions options,
         EtcdOptions etcd,
-        InstanceIdentity me,
+        @Nullable InstanceIdentity me,
         ScalingGroupReader groups,
         Duration patience,
         Shutdown shutdown) {
-    private static final String TOOL = "etcd-aws-cluster";
-    /** First nodes see each other's offers in time; see {@link ClusterJoiner}. */
-    private static final RetryPolicies RETRY = new RetryPolicies(Duration.ofMillis(300), Duration.ofSeconds(2));
+    static final String TOOL = "etcd-aws-cluster";
 
-    /** What is to be done: this node started, removed or made a voting member, or the cluster only looked for. */
+    /** The task to perform. */
     public enum Mode {
+        /** Prepares this node for a start of etcd. If {@code PROXY_ASG} is set, this mode acts as {@link #CLIENT}. */
         START,
+        /** Removes this node's member. */
         LEAVE,
+        /** Makes this node's learner a voting member. */
         PROMOTE,
+        /** Finds the client URLs of the group's cluster. */
         CLIENT
     }
 
-    /** Does it. @return what etcd is to be started with, or how clients reach the cluster; empty for a member that left or got its vote */
+    /**
+     * Performs the task without a backup store.
+     *
+     * @return the parameters for etcd or etcdctl; no lines for {@link Mode#LEAVE} and {@link Mode#PROMOTE}
+     */
     public EtcdEnvironment run(Mode mode, StartupPatience startup) {
-        StartupPatience atBoot = mode == Mode.START ? startup : new StartupPatience(Duration.ZERO);
-        return observing(mode, (observer, joiner) -> untilDone(observer.log(), atBoot, joiner::run));
+        return run(mode, startup, null);
     }
 
     /**
-     * Repeats what may pass for {@code --wait}; a refusal, and what may not be there yet at boot, as a group that was only just made or a
-     * disk that is mounted late, for {@code --startup-patience}. The latter have a {@link NoSuchElementException} as their cause.
+     * Performs the task.
+     *
+     * @param store the backups to consider before a cluster is founded, or null if there is no store
+     * @return the parameters for etcd or etcdctl; no lines for {@link Mode#LEAVE} and {@link Mode#PROMOTE}
      */
-    <T> T untilDone(DecisionLog log, StartupPatience startup, Supplier<T> attempt) {
-        long begun = shutdown.nanoTime();
-        return RETRY.retry(
-                f -> {
-                    Duration elapsed = Duration.ofNanos(shutdown.nanoTime() - begun);
-                    boolean isRetried = f.isTransient()
-                            ? elapsed.compareTo(patience) < 0
-                            : startup.covers(f, f.getCause() instanceof NoSuchElementException, elapsed);
-                    if (isRetried) {
-                        log.report("not yet", f.getMessage());
-                    }
-                    return isRetried;
-                },
-                shutdown::sleepUnlessStopped,
-                new OutageLog(Log.of(TOOL)),
-                attempt);
+    public EtcdEnvironment run(Mode mode, StartupPatience startup, @Nullable BackupStore store) {
+        Mode task = effective(mode);
+        StartupPatience atBoot = task == Mode.START ? startup : new StartupPatience(Duration.ZERO);
+        return inBackground(task, store, (log, joiner) -> new Retries(patience, atBoot, log, shutdown)
+                .untilDone(joiner::run, joiner::restoreTime));
     }
 
-    /** Logs what was found and what would be done; changes nothing, and does not wait. @return the exit code */
+    /**
+     * Logs what was found and what would be done without a backup store. Changes nothing and does not wait.
+     *
+     * @return the exit code
+     */
     public int dryRun(Mode mode) {
-        return observing(mode, (observer, joiner) -> {
-            ClusterView view = observer.observe();
+        return dryRun(mode, null);
+    }
+
+    /**
+     * Logs what was found and what would be done. Changes nothing and does not wait.
+     *
+     * @param store the backups to consider before a cluster is founded, or null if there is no store
+     * @return the exit code
+     */
+    public int dryRun(Mode mode, @Nullable BackupStore store) {
+        return inBackground(effective(mode), store, (log, joiner) -> {
+            ClusterView view = joiner.inspect();
             Log.of(TOOL).info("found", "etcds", view.findings());
             return joiner.decide(view).exit();
         });
     }
 
-    /** On a thread of its own, for a call to AWS or etcd cannot be cut short, and a stop is not to wait for it. */
-    private <T> T observing(Mode mode, BiFunction<ClusterObserver, ClusterJoiner, T> work) {
+    private Mode effective(Mode mode) {
+        return mode == Mode.START && options.isProxy() ? Mode.CLIENT : mode;
+    }
+
+    ClusterObserver observer(Prober prober, Purpose purpose) {
+        DecisionLog log = new DecisionLog(me == null ? TOOL : me.id());
+        return new ClusterObserver(options, etcd.endpointsOfOption(), me, groups, prober, purpose, log);
+    }
+
+    /** Works on another thread, because a call to AWS or etcd cannot be interrupted and a shutdown must not wait for it. */
+    private <T> T inBackground(Mode mode, @Nullable BackupStore store, BiFunction<DecisionLog, ClusterJoiner, T> work) {
         options.check();
+        if (mode == Mode.START && store == null && options.restore().needsStore()) {
+            throw new RollcallException(ExitCode.USAGE, "--restore needs --backup-url, which names the backup store");
+        }
         etcd.login();
         CompletableFuture<T> result = CompletableFuture.supplyAsync(
                 () -> {
-                    DecisionLog log = new DecisionLog(me == null ? TOOL : me.id());
-                    // Closed by then: a JVM that ends waits 0.3 s for threads that wait for the network.
+                    // Close the connections first: an exiting JVM waits 0.3 s for threads that are blocked on the
+                    // network.
                     try (Prober prober = options.prober(etcd)) {
-                        ClusterObserver observer = new ClusterObserver(
-                                options, etcd.endpointsOfOption(), me, groups, prober, mode == Mode.START, log);
-                        try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, shutdown)) {
-                            return work.apply(observer, joiner);
+                        ClusterObserver observer = observer(prober, purpose(mode));
+                        try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, store, shutdown)) {
+                            return work.apply(observer.log(), joiner);
                         }
                     }
                 },
                 task -> new DaemonThreads(TOOL).newThread(task).start());
         shutdown.onRequest(() -> result.completeExceptionally(new RollcallException(
                 ExitCode.TEMPORARY,
-                "stopped by " + shutdown.await() + ": nothing is printed; what was begun goes on at the next start")));
+                "stopped by " + shutdown.await() + ": nothing is printed; the next start continues the work")));
         try {
             return result.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
+    }
+
+    private static Purpose purpose(Mode mode) {
+        return switch (mode) {
+            case START -> Purpose.START;
+            case LEAVE, PROMOTE -> Purpose.OWN_MEMBER;
+            case CLIENT -> Purpose.ALL_MEMBERS;
+        };
     }
 }

@@ -1,57 +1,102 @@
 package io.github.rollcall.etcdcluster;
 
-import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.CallerEnvironment;
+import io.github.rollcall.tool.DaemonThreads;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Matcher;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** The etcd on the PATH, which is started after this tool, as the same user. Without one, as with containers, nothing is checked. */
-record InstalledEtcd(String command) {
-    private static final Pattern VERSION = Pattern.compile("etcd Version: (3\\.\\d+\\.\\d+)");
+/** Finds etcd and its commands on the PATH. There may be none, for example if etcd runs in a container. Not thread-safe. */
+@NullMarked
+final class InstalledEtcd {
+    private static final int VERSION_TIMEOUT_SECONDS = 5;
+    private static final int LONGEST_VERSION_OUTPUT = 4096;
+    private static final Pattern VERSION_LINE = Pattern.compile("etcd(ctl|utl)? [Vv]ersion:.*");
 
-    /**
-     * A cluster is upgraded one minor version at a time: an etcd 3.6 writes to the common log what ends every member of 3.4, at each
-     * start again; 3.7 ends itself beside 3.5. A new member has to write its data, too, and refuses to where it is older than the cluster.
-     * @throws RollcallException configuration when it may not be started
-     */
-    void check(ClusterView view, boolean isNew) {
-        int oldest = view.probes().stream()
-                .filter(x -> x.status() != null && x.status().version().startsWith("3."))
-                .mapToInt(x -> minor(x.status().version()))
-                .min()
-                .orElse(-1);
-        String installed = isNew || oldest >= 0 ? version() : null;
-        if (installed == null) {
-            return;
-        }
-        if (isNew) {
-            DataDirectory.checkWritable(view.options().dataDir(), view.options().walDir());
-        }
-        if (oldest >= 0 && (minor(installed) > oldest + 1 || isNew && minor(installed) < oldest)) {
-            throw new RollcallException(
-                    ExitCode.CONFIG,
-                    "the etcd on the PATH is " + installed + ", and the cluster has a member of 3." + oldest
-                            + ": an older one cannot join, and one that skips a minor version can end the others for"
-                            + " good; install etcd 3." + oldest + ", or 3." + (oldest + 1) + " to upgrade");
-        }
+    private final Map<String, String> variables;
+    private @Nullable CompletableFuture<Optional<EtcdVersion>> version;
+
+    InstalledEtcd(Map<String, String> variables) {
+        this.variables = variables;
     }
 
-    private static int minor(String version) {
-        return Integer.parseInt(version.split("\\.")[1]);
+    /** Starts {@code etcd --version} in the background, so that it runs while AWS is called. */
+    void prefetchVersion() {
+        version = CompletableFuture.supplyAsync(
+                () -> versionOf("etcd", "--version"),
+                task -> new DaemonThreads("etcd-version").newThread(task).start());
     }
 
-    private String version() {
+    /** Returns the version of etcd, or empty if no etcd on the PATH reports one. */
+    Optional<EtcdVersion> version() {
+        if (version == null || version.join().isEmpty()) {
+            // etcd may have been installed while this process was waiting.
+            version = CompletableFuture.completedFuture(versionOf("etcd", "--version"));
+        }
+        return version.join();
+    }
+
+    /** Runs a program on the PATH with one argument, and returns the version that it prints. */
+    Optional<EtcdVersion> versionOf(String program, String argument) {
+        return command(program, List.of(argument)).flatMap(InstalledEtcd::readVersion);
+    }
+
+    /** Prepares a run of a program on the PATH. Returns empty if the program is not installed. */
+    Optional<ProcessBuilder> command(String program, List<String> arguments) {
+        return Pattern.compile(":")
+                .splitAsStream(variables.getOrDefault("PATH", ""))
+                .filter(folder -> !folder.isEmpty())
+                .map(folder -> Path.of(folder, program))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst()
+                .map(file -> builder(file, arguments));
+    }
+
+    private ProcessBuilder builder(Path program, List<String> arguments) {
+        List<String> line = new ArrayList<>(List.of(program.toString()));
+        line.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(line);
+        Map<String, String> environment = builder.environment();
+        environment.putAll(variables);
+        CallerEnvironment.restore(environment);
+        // These programs reject a flag that is also set as a variable. etcd 3.4 needs the remaining variable on arm64.
+        environment.keySet().removeIf(name -> name.startsWith("ETCD") && !name.equals("ETCD_UNSUPPORTED_ARCH"));
+        return builder;
+    }
+
+    private static Optional<EtcdVersion> readVersion(ProcessBuilder command) {
         try {
-            Process etcd = new ProcessBuilder("timeout", "5", command, "--version")
-                    .redirectError(Redirect.DISCARD)
-                    .start();
-            Matcher version = VERSION.matcher(new String(etcd.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-            return version.find() ? version.group(1) : null;
-        } catch (IOException notToBeRun) {
-            return null;
+            Process process = command.redirectError(Redirect.DISCARD).start();
+            try (InputStream output = process.getInputStream()) {
+                if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                    return Optional.empty();
+                }
+                byte[] text = output.readNBytes(Math.min(output.available(), LONGEST_VERSION_OUTPUT));
+                return new String(text, StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(VERSION_LINE.asMatchPredicate())
+                        .findFirst()
+                        .flatMap(EtcdVersion::find);
+            } finally {
+                process.destroyForcibly();
+            }
+        } catch (IOException notExecutable) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
         }
     }
 }

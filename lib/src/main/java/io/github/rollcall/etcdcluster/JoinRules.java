@@ -2,213 +2,144 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.Decision.Verdict;
-import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
+import io.github.rollcall.etcdcluster.Decision.Refuse;
+import io.github.rollcall.etcdcluster.Decision.Wait;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
-import io.github.rollcall.etcdcluster.ProbeResult.Port;
-import io.github.rollcall.etcdcluster.ProbeResult.PortState;
-import io.github.rollcall.tool.ExitCode;
 import java.net.URI;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * {@link StartRules} for a node without data beside a cluster that exists, and what there is to do to leave one. Pure.
+ * The {@link StartRules} for a node without data when a cluster exists. Pure.
  *
- * <p>Nothing is changed before this node's etcd could work with the other voting members: before their peer URLs, as the cluster lists
- * them, with their own schemes, answer this node as those of this cluster. A member that is added and cannot reach them never starts,
- * and its vote is missing; from one member to two that is the quorum.
- *
- * @param me this node's member, or null
+ * <p>The rules follow etcd's "Runtime reconfiguration" guide. A member that has lost its disk never returns under its old id,
+ * because it has forgotten the writes that it acknowledged. It is removed and added as a new member.
  */
-record JoinRules(ClusterView view, EtcdMembership cluster, EtcdMember me) {
+@NullMarked
+final class JoinRules {
+    private final ClusterView view;
+    private final EtcdMembership cluster;
 
-    /** Beside a cluster with a quorum. */
+    private JoinRules(ClusterView view, EtcdMembership cluster) {
+        this.view = view;
+        this.cluster = cluster;
+    }
+
+    static Decision decide(ClusterView view) {
+        return MemberRules.unusableResponses(view).orElseGet(() -> {
+            EtcdMembership cluster = view.knownMembers();
+            if (cluster == null) {
+                return MemberRules.noQuorum(view);
+            }
+            JoinRules rules = new JoinRules(view, cluster);
+            return view.mostUpToDateMember() != null ? rules.withQuorum() : rules.withoutQuorum();
+        });
+    }
+
     private Decision withQuorum() {
-        if (me != null && !me.hasStarted() && me.peerUrls().equals(List.of(view.peerUrl()))) {
-            return rejoin("the cluster lists this node, and it has never started");
+        EtcdMember me = view.ownMember(cluster);
+        if (me != null && !me.hasStarted() && isListedHere(me)) {
+            return rejoin("the cluster lists this node, which has never started");
         }
         if (view.whyNotToServe() != null) {
-            return Decision.notYet("this instance is " + view.whyNotToServe()
-                    + ": no member is added or replaced for it before it is in service or on the way there");
+            return new Wait("this instance is " + view.whyNotToServe()
+                    + "; it joins the cluster only when it is Pending or InService");
         }
         String scheme = view.urls().peerScheme() + ":";
-        List<String> urls =
-                otherVoters().stream().flatMap(m -> m.peerUrls().stream()).toList();
+        List<String> urls = PeerReach.otherVoters(view, cluster).stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList();
         if (!urls.isEmpty() && urls.stream().noneMatch(url -> url.startsWith(scheme))) {
             String theirs = URI.create(urls.get(0)).getScheme();
-            return Decision.refuse("the members' peer URLs are " + theirs + ", and this node's would be "
-                    + view.peerUrl() + ": give --peer-scheme " + theirs + ", the same on every node");
+            return new Refuse("the members' peer URLs use " + theirs + ", but this node's would be " + view.peerUrl()
+                    + "; use --peer-scheme " + theirs + " on every node");
         }
-        return me == null ? notListed() : replace();
+        return me == null ? notListed() : replace(me);
     }
 
-    private Decision rejoin(String why) {
-        return ifReached(Decision.start(Verdict.REJOIN, view.initialCluster(cluster), why));
+    private Decision rejoin(String reason) {
+        return PeerReach.require(view, cluster, new Decision.Rejoin(reason, cluster));
     }
 
-    private Decision replace() {
-        String why = "the cluster lists this node at " + me.peerUrls().get(0) + ", and that member's data is not here";
+    private Decision replace(EtcdMember me) {
+        String reason =
+                "the cluster lists this node at " + me.peerUrls().get(0) + ", but that member's data is missing";
         if (me.hasStarted() && !me.name().equals(view.id())) {
-            // It was not started by this tool's parameters, and may have its data in another directory.
-            return Decision.refuse(why + ": give etcd's own --data-dir, or if the disk is lost, run etcd-aws-cluster"
-                    + " --leave, and start again");
+            // The member was not started with this tool's parameters, so its data may be in another directory.
+            return new Refuse(reason + "; set --data-dir to the directory that etcd uses. If the disk is lost, run"
+                    + " etcd-aws-cluster --leave and start again");
         }
-        return view.canSpare(cluster, me)
-                ? ifReached(Decision.change(Verdict.REPLACE, me, why + ": it is removed"))
-                : Decision.notYet(
-                        why + "; it cannot be replaced, because the rest would be no quorum: " + view.missing(cluster));
+        if (!view.canSpare(cluster, me)) {
+            return new Wait(reason + "; it cannot be replaced because the remaining members would not have a quorum;"
+                    + " missing: " + view.missing(cluster));
+        }
+        return PeerReach.require(view, cluster, new Decision.Replace(reason, me));
     }
 
     private Decision notListed() {
-        List<EtcdMember> dead = cluster.members().stream()
-                .filter(m -> view.isGone(m) && !view.answers(m) && view.instanceListedFor(m) == null)
-                .sorted(Comparator.comparing(EtcdMember::id, Long::compareUnsigned))
-                .toList();
-        for (EtcdMember m : dead) {
-            if (view.canSpare(cluster, m)) {
-                String why = m.label() + " does not answer, and EC2 reports that its instance is gone";
-                List<EtcdMember> alive = cluster.members().stream()
-                        .filter(x -> !dead.contains(x))
-                        .toList();
-                return new JoinRules(view, new EtcdMembership(cluster.clusterId(), alive), null)
-                        .ifReached(Decision.change(Verdict.EJECT, m, why));
-            }
-        }
+        List<EtcdMember> gone = MemberRules.goneMembers(view, cluster);
+        EtcdMembership survivors = new EtcdMembership(
+                cluster.clusterId(),
+                cluster.members().stream().filter(m -> !gone.contains(m)).toList());
+        return MemberRules.eject(view, cluster)
+                .map(eject -> PeerReach.require(view, survivors, eject))
+                .orElseGet(this::join);
+    }
+
+    private Decision join() {
         int members = cluster.members().size();
         if (members >= view.options().maxMembers) {
-            return Decision.notYet("the cluster has " + members + " members, and --max-members is "
-                    + view.options().maxMembers + ": this node stays out until one leaves");
+            return new Wait("the cluster has " + members + " members and --max-members is " + view.options().maxMembers
+                    + "; this node can join when a member leaves");
         }
         int voters = ClusterView.voters(cluster);
-        // One to two cannot be done without a pause; every other step can.
-        if (!view.options().learner
+        // Growing from one voter to two always interrupts the quorum. No other step has to.
+        boolean risksQuorum = !view.options().learner
                 && voters > 1
-                && view.healthyVoters(cluster, m -> true) < ClusterView.quorum(voters + 1)) {
-            return Decision.notYet(
-                    "with one member more the cluster would have no quorum until this node has started; missing: "
-                            + view.missing(cluster));
+                && view.healthyVoters(cluster, m -> true) < ClusterView.quorum(voters + 1);
+        if (risksQuorum) {
+            return new Wait("with one more member, the cluster would have no quorum until this node has started;"
+                    + " missing: " + view.missing(cluster));
         }
-        return ifReached(Decision.change(Verdict.JOIN, null, "a cluster of " + members + " with a quorum answers"));
+        return PeerReach.require(
+                view, cluster, new Decision.Join("a cluster of " + members + " has a quorum", cluster));
     }
 
-    /** The same, where the voting members that this node reaches are with it a quorum of the cluster to be. */
-    private Decision ifReached(Decision decision) {
-        List<EtcdMember> others = otherVoters();
-        int needed = ClusterView.quorum(others.size() + 1) - 1;
-        List<EtcdMember> unreached = others.stream()
-                .filter(m -> m.peerUrls().stream().noneMatch(url -> view.isMemberAt(url, cluster.clusterId())))
-                .toList();
-        int reached = others.size() - unreached.size();
-        if (reached >= needed) {
-            return decision;
-        }
-        return Decision.without(
-                ExitCode.UNAVAILABLE,
-                "this node reaches the peer URLs of " + reached + " of " + others.size()
-                        + " voting members, and its etcd needs " + needed + ": "
-                        + unreached.stream().map(this::whatIsThere).collect(Collectors.joining("; "))
-                        + "; nothing is changed. Check that the security group allows port "
-                        + view.urls().peerPort() + ", then --peer-cacert, --peer-cert and --peer-key; a URL that is"
-                        + " wrong is corrected by etcdctl member update");
-    }
-
-    private List<EtcdMember> otherVoters() {
-        return cluster.members().stream()
-                .filter(m -> !m.learner() && !view.isOurs(m))
-                .toList();
-    }
-
-    private String whatIsThere(EtcdMember m) {
-        ProbeResult there = view.at(m.peerUrls().get(0));
-        Port peer = there == null ? Port.unanswered(PortState.OPEN) : there.peer();
-        return m.label() + " (" + m.peerUrls().get(0) + ": " + peer.words() + ")";
-    }
-
-    /** Beside members of a cluster that has had a quorum, and shows none now. */
+    /** Decides when the cluster had a quorum in the past and has none now. */
     private Decision withoutQuorum() {
-        if (me != null && hasNeverStarted()) {
-            return rejoin("the cluster has no quorum, and lists this node, which has never started");
+        EtcdMember me = view.ownMember(cluster);
+        if (me != null && hasNeverStarted(me)) {
+            return rejoin("the cluster has no quorum and lists this node, which has never started");
         }
         int voters = ClusterView.voters(cluster);
-        return Decision.notYet("the cluster " + Long.toHexString(cluster.clusterId()) + " has no quorum: of " + voters
-                + " voting members " + ClusterView.quorum(voters) + " are needed; missing: " + view.missing(cluster)
-                + "; only if too many of these are gone for good, restore a snapshot, or start etcd once with"
-                + " --force-new-cluster on one member that is left, and do not terminate its instance");
+        return new Wait("cluster " + Long.toHexString(cluster.clusterId()) + " has no quorum: it needs "
+                + ClusterView.quorum(voters) + " of " + voters + " voting members; missing: " + view.missing(cluster)
+                + ". Do not terminate the remaining members. If the missing members are permanently gone, follow"
+                + " \"Recover from a lost quorum\" in docs/etcd-recovery.md");
     }
 
     /**
-     * Without a quorum a list may be an old one, of a member that was off when this node started, or is only just reading
-     * its log. A member that was added, and has no name yet, has never started if all that could know better list it so, each in
-     * a list with itself in it. A learner is no voter, and goes on naming a leader that it has not heard of for long.
+     * Without a quorum, a member list may be out of date: the member that reports it may have been stopped while this node ran, or
+     * may still be replaying its log. Every member that could know better must therefore list this node as unstarted. A learner
+     * counts as a witness because it keeps naming a leader long after it has lost contact.
      */
-    private boolean hasNeverStarted() {
-        return me.peerUrls().equals(List.of(view.peerUrl()))
-                && view.found(Kind.LEADERLESS, Kind.LEARNING).stream().allMatch(this::listsUnstarted);
+    private boolean hasNeverStarted(EtcdMember me) {
+        return isListedHere(me)
+                && view.found(Kind.LEADERLESS, Kind.LEARNING).stream().allMatch(w -> listsAsUnstarted(w, me));
     }
 
-    /** @return also whether nobody that a witness lists could know better */
-    private boolean listsUnstarted(ProbeResult witness) {
+    /** Also requires that the witness lists itself, and that no other member in its list could know better. */
+    private boolean listsAsUnstarted(ProbeResult witness, EtcdMember me) {
         EtcdMembership list = witness.list();
-        return list != null
-                && list.byId(me.id()) != null
+        EtcdMember listed = list == null ? null : list.byId(me.id());
+        return listed != null
+                && listed.name().isEmpty()
+                && !listed.hasStarted()
                 && list.members().stream().anyMatch(m -> m.peerUrls().contains(witness.peerUrl()))
-                && list.members().stream()
-                        .allMatch(m ->
-                                m.id() == me.id() ? m.name().isEmpty() && !m.hasStarted() : view.isAccountedFor(m));
+                && list.members().stream().allMatch(m -> m.id() == me.id() || view.isAccountedFor(m));
     }
 
-    /** To join a cluster, to leave it, to get a vote in it, or only to talk to it. */
-    static Decision decide(ClusterView view, Mode mode) {
-        if (view.clusterIds().size() > 1) {
-            return Decision.refuse(
-                    "two clusters answer: " + view.findings() + "; find out which is right, and stop the other");
-        }
-        EtcdMembership known = view.knownMembers();
-        JoinRules rules = known == null ? null : new JoinRules(view, known, view.ownMember(known));
-        if (view.mostUpToDateMember() != null) {
-            return switch (mode) {
-                case START -> rules.withQuorum();
-                case LEAVE -> rules.leave();
-                case PROMOTE -> rules.promote();
-                case CLIENT -> Decision.change(Verdict.DONE, null, "a cluster with a quorum answers");
-            };
-        }
-        for (ProbeResult odd : view.found(Kind.UNREADABLE)) {
-            // A refusal of etcd's, for example, does not pass by itself.
-            String problem = odd.problem().getMessage();
-            return Decision.without(odd.problem().exit(), odd.who() + " answers, and cannot be understood: " + problem);
-        }
-        return mode == Mode.START && known != null
-                ? rules.withoutQuorum()
-                : Decision.notYet("no member that answers has a quorum: " + view.findings());
-    }
-
-    private Decision leave() {
-        if (me == null) {
-            return Decision.change(Verdict.DONE, null, "the cluster does not list this node");
-        }
-        return view.canSpare(cluster, me)
-                ? Decision.change(Verdict.LEAVE, me, "the rest is a quorum without this node")
-                : Decision.notYet("the rest would be no quorum without this node: " + view.findings());
-    }
-
-    /** Where this node's vote will be there. Whether it is in sync etcd itself checks. */
-    private Decision promote() {
-        if (me == null) {
-            return Decision.notYet("the cluster does not list this node");
-        }
-        if (!me.learner()) {
-            return Decision.change(Verdict.DONE, null, "this node is a voting member");
-        }
-        // Where etcd has users, a learner's client port wants a login from 3.5.30 on, and lets none in.
-        if (view.of(me) == null && !view.isMemberAt(view.peerUrl(), cluster.clusterId())) {
-            return Decision.without(
-                    ExitCode.UNAVAILABLE,
-                    "this node's etcd does not answer at " + view.urls().client(view.address())
-                            + ": as a voting member that does not run it would cost a part of the quorum");
-        }
-        return ifReached(Decision.change(Verdict.PROMOTE, me, "this node is a learner"));
+    private boolean isListedHere(EtcdMember me) {
+        return me.peerUrls().equals(List.of(view.peerUrl()));
     }
 }

@@ -5,6 +5,7 @@ import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdStatus;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
  * What was found of etcd at one address, on its client and its peer port. Immutable.
@@ -42,8 +43,14 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
 
         /** Why no member of the cluster was found there. */
         String words() {
-            String does = state == PortState.OPEN ? "no member of this cluster answers" : state.name();
-            return problem != null ? problem.getMessage() : does.toLowerCase(Locale.ROOT);
+            if (problem != null) {
+                return problem.getMessage();
+            }
+            return switch (state) {
+                case OPEN -> "no member of this cluster responds";
+                case REFUSED -> "connection refused";
+                case SILENT -> "unreachable";
+            };
         }
     }
 
@@ -69,12 +76,14 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
 
         @Override
         public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            return this == SILENT
+                    ? "unreachable"
+                    : name().toLowerCase(Locale.ROOT).replace('_', ' ');
         }
     }
 
-    /** @param token the {@code initial-cluster-token} of the cluster that is looked for */
-    Kind kind(String token) {
+    /** Classifies the result. The predicate recognizes the member list of a new cluster that has never had a quorum. */
+    Kind kind(Predicate<EtcdMembership> isFounding) {
         EtcdStatus status = status();
         if (status != null && status.leader() != 0 && (status.learner() || list() != null)) {
             return status.learner() ? Kind.LEARNING : Kind.SERVING;
@@ -83,7 +92,7 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
             return Kind.UNREADABLE;
         }
         if (status != null || list() != null) {
-            return status == null && list().isFounding(token) ? Kind.BOOTSTRAPPING : Kind.LEADERLESS;
+            return status == null && isFounding.test(list()) ? Kind.BOOTSTRAPPING : Kind.LEADERLESS;
         }
         if (isThere()) {
             return Kind.UNRESPONSIVE;

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -32,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Finds out what is at the places where an etcd may be, all at once. The connection to a member's client port is kept for the
@@ -47,7 +47,7 @@ final class Prober implements AutoCloseable {
     private static final int LARGEST_ANSWER = 256 * 1024;
 
     private final EtcdOptions etcd;
-    private final SSLSocketFactory sockets;
+    private final PeerTls tls;
     private final Duration timeout;
     private final Map<URI, EtcdConnection> connections = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("probe"));
@@ -55,10 +55,10 @@ final class Prober implements AutoCloseable {
     /** Where an etcd may be: the first three of a {@link ProbeResult}. */
     record Place(String who, String clientUrl, String peerUrl) {}
 
-    /** @param sockets for peer ports @param timeout for connecting, and for each part of an answer */
-    Prober(EtcdOptions etcd, SSLSocketFactory sockets, Duration timeout) {
+    /** @param tls for peer ports @param timeout for connecting, and for each part of an answer */
+    Prober(EtcdOptions etcd, PeerTls tls, Duration timeout) {
         this.etcd = etcd;
-        this.sockets = sockets;
+        this.tls = tls;
         this.timeout = timeout;
     }
 
@@ -85,19 +85,36 @@ final class Prober implements AutoCloseable {
                 // Each question has its own time-out; this one is for servers that answer a byte at a time.
                 .completeOnTimeout(Port.unanswered(PortState.OPEN), 5 * timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(e -> Port.notUnderstood(
-                        new RollcallException(ExitCode.UNAVAILABLE, "its answer is not etcd's: " + e.getCause(), e)));
+                        new RollcallException(ExitCode.UNAVAILABLE, "not an etcd response: " + e.getCause(), e)));
     }
 
     @Override
     public void close() {
         threads.shutdownNow();
-        connections.values().forEach(EtcdConnection::close);
+        disconnect();
+    }
+
+    /** Closes the connections to client ports. The next probe opens new ones. */
+    void disconnect() {
+        connections.keySet().stream()
+                .map(connections::remove)
+                .filter(Objects::nonNull)
+                .forEach(EtcdConnection::close);
+    }
+
+    /** Returns the size in bytes of the database of the member at a client URL. */
+    long databaseSize(String clientUrl) {
+        return connection(URI.create(clientUrl)).cluster().databaseSize();
+    }
+
+    private EtcdConnection connection(URI client) {
+        return connections.computeIfAbsent(client, url -> etcd.connectToMember(url, timeout));
     }
 
     private Port askClient(URI client) {
         EtcdStatus status = null;
         try {
-            EtcdConnection member = connections.computeIfAbsent(client, url -> etcd.connectToMember(url, timeout));
+            EtcdConnection member = connection(client);
             EtcdCluster cluster = member.cluster();
             status = cluster.status();
             if (status.learner()) {
@@ -139,7 +156,7 @@ final class Prober implements AutoCloseable {
             return Port.unanswered(PortState.REFUSED);
         } catch (IOException | RuntimeException e) {
             return Port.notUnderstood(new RollcallException(
-                    ExitCode.UNAVAILABLE, "no answer of an etcd peer at " + peer + ": " + e.getMessage(), e));
+                    ExitCode.UNAVAILABLE, "no etcd peer responds at " + peer + ": " + e.getMessage(), e));
         }
     }
 
@@ -159,7 +176,7 @@ final class Prober implements AutoCloseable {
     private <T> T get(URI url, BiFunction<String, String, T> parse) throws IOException {
         HttpURLConnection http = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
         if (http instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(sockets);
+            tls.apply(https);
         }
         http.setConnectTimeout((int) timeout.toMillis());
         http.setReadTimeout((int) timeout.toMillis());
@@ -167,7 +184,8 @@ final class Prober implements AutoCloseable {
         try {
             int status = http.getResponseCode();
             if (status != 200) {
-                throw new IllegalStateException("HTTP " + status + (status == 400 ? "; it may want https" : ""));
+                throw new IllegalStateException(
+                        "HTTP " + status + (status == 400 ? "; the port may require https" : ""));
             }
             try (InputStream body = http.getInputStream()) {
                 String text = new String(body.readNBytes(LARGEST_ANSWER), StandardCharsets.UTF_8);

@@ -46,12 +46,12 @@ record ScalingGroup(String name, int desired, List<GroupInstance> instances, Set
         int size = counted.stream().mapToInt(GroupInstance::weight).sum();
         boolean weighted = counted.stream().anyMatch(n -> n.weight() != 1);
         if (size < desired || size > desired && !weighted) {
-            return "the group " + name + " has " + size + " instances where " + desired + " are desired";
+            return "the group " + name + " has a capacity of " + size + ", but its desired capacity is " + desired;
         }
         return counted.stream()
                 .filter(n -> n.address() == null || !n.isAlive())
                 .findFirst()
-                .map(n -> n.id() + " (" + n.words() + ") " + (n.isAlive() ? "has no address yet" : "does not run"))
+                .map(n -> n.id() + " (" + n.words() + ") " + (n.isAlive() ? "has no address yet" : "is not running"))
                 .orElse(null);
     }
 

@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceIpv6Address;
 import software.amazon.awssdk.services.ec2.model.InstanceNetworkInterface;
 import software.amazon.awssdk.services.ec2.model.InstancePrivateIpAddress;
+import software.amazon.awssdk.services.ec2.model.InstanceTypeInfo;
 
 /** Reads the group from Auto Scaling and its instances' addresses from EC2. Not thread-safe. */
 public final class ScalingGroupReader {
@@ -42,6 +43,8 @@ public final class ScalingGroupReader {
 
     /** Of all instances that were asked for by id: in another VPC an address is another's. */
     private final Set<String> vpcs = new HashSet<>();
+
+    private final Map<String, InstanceTypeInfo> instanceTypes = new HashMap<>();
 
     private String name;
     private ScalingGroup last;
@@ -86,13 +89,39 @@ public final class ScalingGroupReader {
         for (var member : found.instances()) {
             String id = member.instanceId();
             GroupInstance instance = known.getOrDefault(id, new GroupInstance(id, null, null, List.of(), 1));
-            int weight = member.weightedCapacity() == null ? 1 : Integer.parseInt(member.weightedCapacity());
+            int weight = weight(member, found.desiredCapacityType());
             all.add(new GroupInstance(
                     id, member.lifecycleStateAsString(), instance.state(), instance.addresses(), weight));
         }
         last = new ScalingGroup(name, found.desiredCapacity(), all, new HashSet<>(ids));
         lastAt = nanoTime.getAsLong();
         return last;
+    }
+
+    /**
+     * Returns how much of the desired capacity an instance provides. If the group counts vCPUs or memory and Auto Scaling reports
+     * no weight, the weight is looked up from the instance type.
+     */
+    private int weight(software.amazon.awssdk.services.autoscaling.model.Instance member, String capacityType) {
+        if (member.weightedCapacity() != null) {
+            return Integer.parseInt(member.weightedCapacity());
+        }
+        return switch (Objects.toString(capacityType, "units")) {
+            case "vcpu" -> instanceType(member.instanceType()).vCpuInfo().defaultVCpus();
+            case "memory-mib" ->
+                Math.toIntExact(instanceType(member.instanceType()).memoryInfo().sizeInMiB());
+            default -> 1;
+        };
+    }
+
+    private InstanceTypeInfo instanceType(String type) {
+        return instanceTypes.computeIfAbsent(type, unused -> AwsErrors.translate(() -> ec2.get()
+                        .describeInstanceTypes(r -> r.instanceTypesWithStrings(type))
+                        .instanceTypes())
+                .stream()
+                .findFirst()
+                .orElseThrow(() ->
+                        new RollcallException(ExitCode.UNAVAILABLE, "EC2 did not describe the instance type " + type)));
     }
 
     private AutoScalingGroup describe() {
@@ -116,7 +145,7 @@ public final class ScalingGroupReader {
             // A group knows an instance some time after it has been launched.
             throw new RollcallException(
                     ExitCode.TEMPORARY,
-                    "the instance " + instanceId + " is in no Auto Scaling group yet: or name one by --asg");
+                    "the instance " + instanceId + " is not in an Auto Scaling group yet; use --asg to name a group");
         }
         return found.get(0).autoScalingGroupName();
     }

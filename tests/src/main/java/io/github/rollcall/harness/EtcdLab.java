@@ -311,6 +311,12 @@ public final class EtcdLab implements AutoCloseable {
         return tls == null ? List.of() : tls.toolOptions();
     }
 
+    /** Returns a PATH that starts with the etcd, etcdctl and etcdutl of the version under test. */
+    public static String pathWithEtcd() {
+        return Servers.unpacked("etcd-server").resolve("usr/bin") + ":"
+                + Servers.unpacked("etcd-client").resolve("usr/bin") + ":" + System.getenv("PATH");
+    }
+
     /** The tool on a node, in this process, without any option. */
     public InProcess bare(Node node) {
         // By the option: of variables the SDK reads this process's own.

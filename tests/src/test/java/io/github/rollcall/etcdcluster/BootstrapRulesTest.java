@@ -30,7 +30,7 @@ class BootstrapRulesTest extends ClusterScene {
         noData(C, new BootstrapOffer(list(A, B, C), TOKEN, true));
 
         decides(Verdict.NEW);
-        assertThat(decision().initialCluster()).isEqualTo(list(A, B, C));
+        assertThat(initialCluster()).isEqualTo(list(A, B, C));
     }
 
     @Test
@@ -38,7 +38,7 @@ class BootstrapRulesTest extends ClusterScene {
         group(A, B, C, D);
         notListeningAt(A, B, C, D);
 
-        waits("has 4 instances where 3 are desired");
+        waits("has a capacity of 4, but its desired capacity is 3");
     }
 
     @Test
@@ -64,11 +64,11 @@ class BootstrapRulesTest extends ClusterScene {
         noDataAt(D, A, B, D);
 
         decides(Verdict.NEW);
-        assertThat(decision().initialCluster()).isEqualTo(list(A, B, D));
+        assertThat(initialCluster()).isEqualTo(list(A, B, D));
     }
 
     @ParameterizedTest
-    @CsvSource({"pending, has no address yet", ", does not run"})
+    @CsvSource({"pending, has no address yet", ", is not running"})
     void anInstanceThatIsOnlyJustMadeIsWaitedFor(String state, String why) {
         group(A, B);
         nodes.add(new GroupInstance(C, "Pending", state, List.of(), 1));
@@ -81,7 +81,7 @@ class BootstrapRulesTest extends ClusterScene {
     void aSilentInstanceIsWaitedForAsItMayBeCutOff() {
         groupWaitsAtB();
         portsOf(C, PortState.SILENT, PortState.SILENT);
-        waits(C + " (InService/running) has not reported that it has no data (silent): it may be a member with");
+        waits(C + " (InService/running) has not reported that it has no data (unreachable)");
 
         // Clients have to reach it, too.
         BootstrapOffer offer = new BootstrapOffer(list(A, B, C), TOKEN, false);
@@ -98,8 +98,8 @@ class BootstrapRulesTest extends ClusterScene {
         noDataAt(C, A, B);
 
         decides(Verdict.NEW);
-        assertThat(decision().initialCluster()).isEqualTo(list(A, B));
-        assertThat(StartRules.decide(view(C)).reason()).contains("the first 2 by id start the cluster");
+        assertThat(initialCluster()).isEqualTo(list(A, B));
+        assertThat(StartRules.decide(view(C)).reason()).contains("not among the first 2 of 3 by id");
 
         // Those beyond the first may have data, too.
         probes.remove(2);
@@ -119,15 +119,15 @@ class BootstrapRulesTest extends ClusterScene {
     void whoWouldFoundAnotherClusterIsWaitedFor() {
         groupWaitsAtB();
         noDataAt(C, A, B);
-        waits(C + " (InService/running), which has no data either, would start another cluster");
+        waits(C + " (InService/running) has no data either, but would start another cluster");
 
         probes.remove(2);
         noData(C, new BootstrapOffer(list(A, B, C), "other", false));
-        waits("token other; here it is");
+        waits("token other; this node has");
 
         probes.remove(2);
         noData(C, new BootstrapOffer(null, TOKEN, false));
-        waits(C + " (InService/running), which has no data either, does not see the whole group yet");
+        waits(C + " (InService/running) has no data either, but does not see the whole group yet");
         assertThat(decision().reason()).endsWith("yet");
     }
 
@@ -153,7 +153,7 @@ class BootstrapRulesTest extends ClusterScene {
 
         probes.remove(2);
         noDataAt(A, A, B);
-        waits(A + " (InService/running), which has no data either, would start another cluster");
+        waits(A + " (InService/running) has no data either, but would start another cluster");
     }
 
     @ParameterizedTest
@@ -164,7 +164,7 @@ class BootstrapRulesTest extends ClusterScene {
         String url = "http://10.0.0.9:2379";
         probes.add(new ProbeResult(url, url, "", Port.unanswered(state), Port.unanswered(state)));
 
-        waits("no member answers at " + url + " of --endpoints");
+        waits("no member responds at " + url + ", which --endpoints names");
     }
 
     // --- first nodes have started
@@ -177,7 +177,7 @@ class BootstrapRulesTest extends ClusterScene {
         bootstrappingAt(B, A, B, C);
 
         decides(Verdict.NEW);
-        assertThat(decision().initialCluster()).isEqualTo(list(A, B, C));
+        assertThat(initialCluster()).isEqualTo(list(A, B, C));
         assertThat(view(A).followedList()).isEqualTo(list(A, B, C));
         assertThat(view(D).followedList()).isNull();
     }
@@ -189,7 +189,7 @@ class BootstrapRulesTest extends ClusterScene {
         notListeningAt(A);
         for (boolean decided : List.of(true, false)) {
             noData(C, new BootstrapOffer(list(A, C, D), TOKEN, decided));
-            waits(C + ", which has no data either, would start another cluster");
+            waits(C + " has no data either, but would start another cluster");
 
             probes.remove(2);
             noData(C, new BootstrapOffer(list(A, B, C), "other", decided));
@@ -204,7 +204,7 @@ class BootstrapRulesTest extends ClusterScene {
         // Another copy on this node speaks for it.
         probes.remove(1);
         noDataAt(A, A, C, D);
-        waits(A + ", which has no data either, would start another cluster");
+        waits(A + " has no data either, but would start another cluster");
     }
 
     @Test
@@ -213,10 +213,10 @@ class BootstrapRulesTest extends ClusterScene {
         asked.addAll(Set.of(C, D));
         notListeningAt(A);
         bootstrappingAt(B, B, C, D);
-        waits("this one is not among them: they are " + B + " (bootstrapping), " + C
+        waits("this node is not a founder. The founders are " + B + " (bootstrapping), " + C
                 + " (its instance is gone), " + D
                 + " (its instance is gone)");
-        waits("empty the data directory of " + B + " and restart it, or terminate the instance");
+        waits("empty the data directory on " + B + " and restart it, or terminate it");
     }
 
     @Test
@@ -226,7 +226,7 @@ class BootstrapRulesTest extends ClusterScene {
         bootstrappingAt(B, A, B, C);
         bootstrappingAt(C, A, C, D);
 
-        refuses("different lists");
+        refuses("different member lists");
     }
 
     @Test

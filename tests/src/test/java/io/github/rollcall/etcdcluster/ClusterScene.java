@@ -66,13 +66,24 @@ abstract class ClusterScene {
 
     void waits(String why) {
         decides(Verdict.WAIT);
-        assertThat(decision().reason()).contains(why);
+        assertThat(((Decision.Halt) decision()).failure()).hasMessageContaining(why);
     }
 
     void refuses(String why) {
         decides(Verdict.REFUSE);
         assertThat(decision().reason()).contains(why);
         assertThat(decision().exit()).isEqualTo(ExitCode.CONFIG);
+    }
+
+    /** Returns the initial-cluster that the decision starts etcd with. */
+    String initialCluster() {
+        Decision decision = decision();
+        if (decision instanceof Decision.Rejoin rejoin) {
+            return view(A).initialCluster(rejoin.cluster());
+        }
+        return decision instanceof Decision.New found
+                ? found.initialCluster()
+                : ((Decision.Restart) decision).initialCluster();
     }
 
     Decision decision() {

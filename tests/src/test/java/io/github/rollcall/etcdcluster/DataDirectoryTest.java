@@ -3,13 +3,11 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,48 +76,8 @@ class DataDirectoryTest extends ClusterScene {
         assertThatThrownBy(() -> DataDirectory.read(folder, null))
                 .isInstanceOfSatisfying(
                         RollcallException.class, f -> assertThat(f.exit()).isEqualTo(ExitCode.DATA))
-                .hasMessageContaining("0.wal is no write-ahead log of etcd")
+                .hasMessageContaining("0.wal is damaged or is not an etcd write-ahead log")
                 .hasMessageContaining("move " + folder + " away to join as a new member")
-                .hasMessageContaining("etcdutl snapshot restore");
-    }
-
-    @Test
-    void anEtcdThatCouldNotWriteIsFoundOutBefore() throws IOException {
-        InstalledEtcd etcd = installed("3.5.16");
-        options("--data-dir", folder + "/not/yet", "--wal-dir", folder + "/wal");
-        etcd.check(view(A), true);
-        Path mount = folder.resolve("disk");
-        try (SmallDisk disk = new SmallDisk(mount, "1m")) {
-            disk.makeReadOnly();
-
-            for (String[] args : new String[][] {
-                {"--data-dir", mount + "/not/yet"}, {"--data-dir", "" + folder, "--wal-dir", mount + "/wal"}
-            }) {
-                options(args);
-                assertThatThrownBy(() -> etcd.check(view(A), true))
-                        .hasMessageContaining(mount + " may not be written to");
-                // It runs elsewhere, as another user and with other mounts.
-                new InstalledEtcd("not-installed").check(view(A), true);
-            }
-        }
-    }
-
-    @Test
-    void anOlderEtcdDoesNotJoinAndMayRestart() throws IOException {
-        options("--data-dir", "" + folder);
-        servingAt(B, 2);
-
-        installed("3.6.1").check(view(A), true);
-        installed("3.5.16").check(view(A), true);
-        InstalledEtcd older = installed("3.4.34");
-        older.check(view(A), false);
-        assertThatThrownBy(() -> older.check(view(A), true))
-                .hasMessageContaining("; install etcd 3.5, or 3.6 to upgrade");
-    }
-
-    private InstalledEtcd installed(String version) throws IOException {
-        Path command = Files.writeString(folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: " + version + "\n");
-        Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new InstalledEtcd(command.toString());
+                .hasMessageContaining("docs/etcd-recovery.md");
     }
 }

@@ -22,7 +22,7 @@ class JoinRulesTest extends ClusterScene {
         othersServe(new EtcdMember(1, A, List.of(url(A)), List.of(), false));
 
         decides(Verdict.REJOIN);
-        assertThat(decision().initialCluster()).isEqualTo(list(A, B, C));
+        assertThat(initialCluster()).isEqualTo(list(A, B, C));
     }
 
     @Test
@@ -30,7 +30,7 @@ class JoinRulesTest extends ClusterScene {
         node(A, "Standby", "running");
         othersServe(started(1, A));
 
-        waits("this instance is Standby/running: no member is added or replaced for it before");
+        waits("this instance is Standby/running; it joins the cluster only when");
     }
 
     @Test
@@ -45,8 +45,9 @@ class JoinRulesTest extends ClusterScene {
     void aMemberWithANameOfItsOwnAndNoDataIsNeitherReplacedNorAdded() {
         othersServe(started(1, "etcd-1", url(A)));
 
-        refuses("that member's data is not here: give etcd's own --data-dir, or if the disk is lost, run"
-                + " etcd-aws-cluster --leave");
+        refuses(
+                "that member's data is missing; set --data-dir to the directory that etcd uses. If the disk is lost, run"
+                        + " etcd-aws-cluster --leave");
     }
 
     // --- the dead, and those who only may be
@@ -59,7 +60,7 @@ class JoinRulesTest extends ClusterScene {
         servingAt(E, 5);
 
         decides(Verdict.EJECT);
-        assertThat(decision().member().id()).isEqualTo(4);
+        assertThat(((Decision.Change) decision()).member().id()).isEqualTo(4);
     }
 
     @Test
@@ -191,7 +192,7 @@ class JoinRulesTest extends ClusterScene {
     void aLearnerNeverCostsAQuorum() {
         group(A, B, C, D);
         othersServe(started(4, D));
-        waits("with one member more the cluster would have no quorum until this node has started");
+        waits("with one more member, the cluster would have no quorum until this node has started");
 
         options.learner = true;
         decides(Verdict.JOIN);

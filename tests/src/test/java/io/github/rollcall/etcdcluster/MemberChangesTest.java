@@ -3,12 +3,12 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.etcdcluster.Decision.Verdict;
-import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
+import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.harness.EtcdProxy;
@@ -20,6 +20,7 @@ import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** Changes of a real cluster's members, by what was observed some time before: this process may have been paused since. */
@@ -38,8 +39,12 @@ class MemberChangesTest extends ClusterScene {
             serves(etcd, started(3, C));
 
             for (EtcdMember before : List.of(unstartedAt(now.id(), "http://10.9.9.9:2380"), started(now.id(), D))) {
-                for (Verdict verdict : List.of(Verdict.UPDATE_PEER_URL, Verdict.EJECT, Verdict.REPLACE)) {
-                    assertThatThrownBy(() -> change(Shutdown.byCode(), Decision.change(verdict, before, "")))
+                MemberChanges changes = new MemberChanges(new EtcdOptions(), Shutdown.byCode());
+                for (ThrowingCallable change : List.<ThrowingCallable>of(
+                        () -> changes.updatePeerUrl(view(A), new Decision.UpdatePeerUrl("", before)),
+                        () -> changes.eject(view(A), new Decision.Eject("", before)),
+                        () -> changes.replace(view(A), new Decision.Replace("", before)))) {
+                    assertThatThrownBy(change)
                             .isInstanceOf(RollcallException.class)
                             .hasMessageContaining("another node has changed this member");
                 }
@@ -50,13 +55,35 @@ class MemberChangesTest extends ClusterScene {
     }
 
     @Test
-    void nothingElseIsDoneByWhatWasSeenLongAgo() {
+    void nothingIsChangedAfterAPauseSinceTheObservation() {
         FakeClock clock = new FakeClock();
-        try (ClusterJoiner joiner = new ClusterJoiner(Mode.START, null, null, clock.shutdown())) {
-            clock.advance(Duration.ofSeconds(63));
-
-            assertThatThrownBy(() -> joiner.change(view(A), Decision.change(Verdict.JOIN, null, "")))
-                    .hasMessageContaining("out of date");
+        try (EtcdServer etcd = EtcdServer.start();
+                EtcdConnection client = etcd.connect()) {
+            options(
+                    "--data-dir",
+                    "data",
+                    "--learner",
+                    "--client-port",
+                    "" + etcd.url().getPort(),
+                    "--peer-port",
+                    "" + Servers.freePort());
+            // EC2 does not know the instance of this member, so it would be removed.
+            client.cluster().add(options.urls().peer("127.0.0.9"), true);
+            ScalingGroupReader paused = new ScalingGroupReader(
+                    () -> {
+                        clock.advance(Duration.ofSeconds(63));
+                        return new ScalingGroupReaderTest.Scaling();
+                    },
+                    () -> new ScalingGroupReaderTest.Ec2(id -> "127.0.0.1"),
+                    "etcd",
+                    null,
+                    clock);
+            InstanceIdentity me = new InstanceIdentity(A, "127.0.0.1", "us-east-1", null);
+            EtcdClusterService service =
+                    new EtcdClusterService(options, new EtcdOptions(), me, paused, Duration.ZERO, clock.shutdown());
+            try (MemberUpkeep upkeep = new MemberUpkeep(service)) {
+                assertThatThrownBy(upkeep::removeGoneMembers).hasMessageContaining("out of date");
+            }
         }
     }
 
@@ -70,7 +97,7 @@ class MemberChangesTest extends ClusterScene {
             Shutdown addsAnother = new Shutdown(
                     System::nanoTime, (time, stopped) -> client.cluster().add(url(C), false), code -> {});
 
-            EtcdMembership after = change(addsAnother, Decision.change(Verdict.JOIN, null, ""));
+            EtcdMembership after = add(addsAnother);
 
             assertThat(after.members()).flatMap(EtcdMember::peerUrls).hasSize(3).contains(url(A), url(C));
         }
@@ -83,7 +110,7 @@ class MemberChangesTest extends ClusterScene {
             serves(etcd, client.cluster().members().members().get(0));
             Shutdown endsEtcd = new Shutdown(System::nanoTime, (time, stopped) -> etcd.kill(), code -> {});
 
-            EtcdMembership after = change(endsEtcd, Decision.change(Verdict.JOIN, null, ""));
+            EtcdMembership after = add(endsEtcd);
 
             assertThat(after.members()).flatMap(EtcdMember::peerUrls).hasSize(2).contains(url(A));
         }
@@ -102,31 +129,29 @@ class MemberChangesTest extends ClusterScene {
                 "" + Servers.freePort(),
                 "--client-port",
                 "" + Servers.freePort());
-        Decision add = Decision.change(Verdict.JOIN, null, "");
         try (EtcdServer etcd = EtcdServer.start();
                 EtcdProxy proxy =
                         EtcdProxy.before(etcd).loseRequest("cluster/memberadd").loseAnswer("cluster/memberadd");
                 Prober prober = options.prober(new EtcdOptions())) {
             ScalingGroupReader noAws = new ScalingGroupReader(null, null, "etcd", null, System::nanoTime);
-            ClusterObserver observer =
-                    new ClusterObserver(options, List.of(proxy.url()), null, noAws, prober, true, new DecisionLog(A));
+            ClusterObserver observer = new ClusterObserver(
+                    options, List.of(proxy.url()), null, noAws, prober, Purpose.START, new DecisionLog(A));
             ScalingGroup none = new ScalingGroup("etcd", 0, List.of(), Set.of());
             ClusterView view = observer.probed(new ClusterView(A, "127.0.0.9", data, none, options, List.of()), null);
-            ClusterJoiner joiner = new ClusterJoiner(Mode.START, observer, new EtcdOptions(), Shutdown.byCode());
+            Shutdown shutdown = Shutdown.byCode();
+            Admission admission = new Admission(observer, new MemberChanges(new EtcdOptions(), shutdown), shutdown);
             ClusterView byProxy = new ClusterView(
                     A, view.address(), data, none, options, view.probes().subList(0, 1));
 
-            assertThatThrownBy(() -> joiner.join(byProxy, add)).hasMessageContaining("broken off");
-            assertThat(joiner.join(byProxy, add))
+            assertThatThrownBy(() -> admission.join(byProxy)).hasMessageContaining("broken off");
+            assertThat(admission.join(byProxy))
                     .as("another observation follows")
-                    .isNull();
+                    .isEmpty();
         }
     }
 
-    private EtcdMembership change(Shutdown shutdown, Decision change) {
-        try (ClusterJoiner joiner = new ClusterJoiner(Mode.START, null, new EtcdOptions(), shutdown)) {
-            return joiner.change(view(A), change);
-        }
+    private EtcdMembership add(Shutdown shutdown) {
+        return new MemberChanges(new EtcdOptions(), shutdown).add(view(A));
     }
 
     private void serves(EtcdServer etcd, EtcdMember member) {

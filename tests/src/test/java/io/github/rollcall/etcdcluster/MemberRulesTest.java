@@ -16,7 +16,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Leaving, becoming a voting member, and only talking to the cluster. */
 class MemberRulesTest extends ClusterScene {
     private Decision decision(Mode mode) {
-        return JoinRules.decide(view(A), mode);
+        return switch (mode) {
+            case START -> JoinRules.decide(view(A));
+            case LEAVE -> MemberRules.leave(view(A));
+            case PROMOTE -> MemberRules.promote(view(A));
+            case CLIENT -> MemberRules.client(view(A));
+        };
     }
 
     private void decides(Mode mode, Verdict verdict, String why) {
@@ -31,12 +36,12 @@ class MemberRulesTest extends ClusterScene {
         servingAt(A, 1);
         servingAt(B, 2);
         notListeningAt(C);
-        decides(Mode.LEAVE, Verdict.WAIT, "the rest would be no quorum without this node: ");
+        decides(Mode.LEAVE, Verdict.WAIT, "the remaining members would not have a quorum: ");
         decides(Mode.LEAVE, Verdict.WAIT, C + " (not listening)");
 
         servingAt(C, 3);
         decides(Mode.LEAVE, Verdict.LEAVE, "");
-        assertThat(decision(Mode.LEAVE).member().id()).isEqualTo(1);
+        assertThat(((Decision.Leave) decision(Mode.LEAVE)).member().id()).isEqualTo(1);
     }
 
     @Test
@@ -79,7 +84,7 @@ class MemberRulesTest extends ClusterScene {
         members(learner(1, A), started(2, B));
         notListeningAt(A);
         servingAt(B, 2);
-        decides(Mode.PROMOTE, Verdict.WAIT, "this node's etcd does not answer at " + URLS.client(address(A)));
+        decides(Mode.PROMOTE, Verdict.WAIT, "this node's etcd does not respond at " + URLS.client(address(A)));
 
         probes.remove(0);
         learningAt(A, 1);
@@ -112,10 +117,10 @@ class MemberRulesTest extends ClusterScene {
         group(A, B, C);
         members(started(2, B));
         leaderlessAt(B, 2);
-        decides(mode, Verdict.WAIT, "no member that answers has a quorum");
+        decides(mode, Verdict.WAIT, "no responding member has a quorum");
 
         anotherClusterAt(C, true);
-        decides(mode, Verdict.REFUSE, "two clusters answer");
+        decides(mode, Verdict.REFUSE, "two clusters respond");
 
         // No missing quorum either.
         probes.clear();

@@ -18,12 +18,12 @@ class NoQuorumRulesTest extends ClusterScene {
         notListeningAt(A, C);
         members(started(2, B), started(3, C), started(4, D));
         leaderlessAt(B, 2);
-        waits("has no quorum: of 3 voting members 2 are needed; missing: " + C + " (not listening), " + D
-                + " (its instance is gone); only if too many of these are gone for good, restore a snapshot, or start");
+        waits("has no quorum: it needs 2 of 3 voting members; missing: " + C + " (not listening), " + D
+                + " (its instance is gone). Do not terminate the remaining members");
 
         // Another cluster's etcd at its address is left out.
         probes.remove(1);
-        waits("missing: " + C + " (no member of this cluster answers)");
+        waits("missing: " + C + " (no member of this cluster responds)");
     }
 
     @Test
@@ -86,7 +86,7 @@ class NoQuorumRulesTest extends ClusterScene {
         othersServe();
         anotherClusterAt(D, false);
 
-        refuses("two clusters answer");
+        refuses("two clusters respond");
     }
 
     @Test
@@ -94,7 +94,7 @@ class NoQuorumRulesTest extends ClusterScene {
         group(A, B, C);
         notListeningAt(A, C);
         notUnderstoodAt(B, ExitCode.UNAVAILABLE, "not etcd's v3 API");
-        waits("answers, and cannot be understood: not etcd's v3 API");
+        waits("unexpected response from " + B + ": not etcd's v3 API");
 
         probes.remove(2);
         notUnderstoodAt(B, ExitCode.REFUSED, "user name is empty");

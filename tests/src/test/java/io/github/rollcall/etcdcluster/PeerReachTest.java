@@ -10,7 +10,6 @@ import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
-import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,7 +26,8 @@ class PeerReachTest extends ClusterScene {
 
         waits("this node reaches the peer URLs of 0 of 1 voting members, and its etcd needs 1");
         assertThat(decision().reason())
-                .contains(B + " (" + url(B) + ": " + state.name().toLowerCase(Locale.ROOT) + ")")
+                .contains(B + " (" + url(B) + ": " + (state == PortState.REFUSED ? "connection refused" : "unreachable")
+                        + ")")
                 .contains("the security group allows port 2380");
         assertThat(decision().exit()).isEqualTo(ExitCode.UNAVAILABLE);
     }
@@ -35,7 +35,7 @@ class PeerReachTest extends ClusterScene {
     @Test
     void whatElseIsAtAPeerPortIsNotReached() {
         besideBWithPeerPort(Port.unanswered(PortState.OPEN));
-        waits(url(B) + ": no member of this cluster answers)");
+        waits(url(B) + ": no member of this cluster responds)");
 
         besideBWithPeerPort(
                 Port.notUnderstood(new RollcallException(ExitCode.UNAVAILABLE, "PKIX path building failed")));
@@ -70,8 +70,8 @@ class PeerReachTest extends ClusterScene {
         members(started(2, B, DEAD));
         servingAt(B, 2);
 
-        waits(B + " (" + DEAD + ": no member of this cluster answers)");
-        assertThat(decision().reason()).contains("a URL that is wrong is corrected by etcdctl member update");
+        waits(B + " (" + DEAD + ": no member of this cluster responds)");
+        assertThat(decision().reason()).contains("Correct a wrong URL with etcdctl member update");
     }
 
     @Test

@@ -57,7 +57,7 @@ class ProberTest {
             ProbeResult found =
                     probe("root:secret", new Place("left", left.url().toString(), peerUrl));
 
-            assertThat(found.kind("")).as("%s", found).isEqualTo(Kind.LEADERLESS);
+            assertThat(found.kind(list -> list.isFounding(""))).as("%s", found).isEqualTo(Kind.LEADERLESS);
         } finally {
             members.forEach(EtcdServer::close);
         }

@@ -20,7 +20,7 @@ class RestartRulesTest extends ClusterScene {
         notListeningAt(A, B, C);
 
         decides(Verdict.RESTART);
-        assertThat(decision().initialCluster()).isEqualTo(list(A));
+        assertThat(initialCluster()).isEqualTo(list(A));
     }
 
     @Test
@@ -31,10 +31,10 @@ class RestartRulesTest extends ClusterScene {
         members(started(2, B), started(3, C));
         servingAt(C, 3);
 
-        waits("if the disk itself was moved here, start etcd by hand on this data");
+        waits("If the disk was moved here, start etcd manually on this data");
 
         portsOf(B, PortState.OPEN, PortState.OPEN);
-        waits("may be it");
+        waits("that member may be running");
     }
 
     @Test
@@ -43,19 +43,19 @@ class RestartRulesTest extends ClusterScene {
         asked.add(D);
         othersServe(started(4, D));
         decides(Verdict.UPDATE_PEER_URL);
-        assertThat(decision().member().id()).isEqualTo(4);
+        assertThat(((Decision.Change) decision()).member().id()).isEqualTo(4);
 
         // As the cluster lists it then, still under the old name.
         clear();
         asked.add(D);
         othersServe(started(4, D, url(A)));
         decides(Verdict.RESTART);
-        assertThat(decision().initialCluster()).isEqualTo(list(A, B, C));
+        assertThat(initialCluster()).isEqualTo(list(A, B, C));
 
         // Of two nodes with copies of one disk only one runs.
         servingAt(B, 4);
-        refuses("the data directory is that of " + D
-                + ", not of this instance, and that member answers: it was copied");
+        refuses("the data directory belongs to " + D
+                + ", not to this instance, and that member responds, so this is a copy");
     }
 
     /** What a member has forgotten that it had acknowledged ends etcd, or is lost. */
@@ -65,7 +65,7 @@ class RestartRulesTest extends ClusterScene {
         asked.add(D);
         othersServe(started(4, D));
 
-        refuses("is on the disk that the system is on: it was copied with a disk or an image; move it away");
+        refuses("is on the root disk, so it was copied with an image; move the directory away");
     }
 
     @Test
@@ -86,7 +86,7 @@ class RestartRulesTest extends ClusterScene {
         othersServe(started(4, D));
         nodes.clear();
 
-        waits("that one is not known to be gone");
+        waits("that instance is not known to be terminated");
     }
 
     @Test
@@ -95,7 +95,7 @@ class RestartRulesTest extends ClusterScene {
         othersServe(started(4, "etcd-1", url(A)), started(5, "etcd-2"));
 
         decides(Verdict.RESTART);
-        assertThat(decision().initialCluster()).isEqualTo("etcd-2=" + url("etcd-2") + "," + list(A, B, C));
+        assertThat(initialCluster()).isEqualTo("etcd-2=" + url("etcd-2") + "," + list(A, B, C));
     }
 
     @Test
@@ -109,12 +109,12 @@ class RestartRulesTest extends ClusterScene {
                 new Port(PortState.OPEN, status(4, 7, true, false), membership(), null, null),
                 new Port(PortState.OPEN, null, membership(), null, null)));
 
-        refuses("listens at " + runsAt + ", and there is no member's data in the data directory: give --data-dir");
+        refuses("listens at " + runsAt + ", but the data directory is empty; set --data-dir");
         probes.set(0, probe(A, PortState.OPEN, PortState.REFUSED, null, null, null, null));
-        refuses("listens at " + URLS.client(address(A)) + " or " + url(A) + ", and");
+        refuses("listens at " + URLS.client(address(A)) + " or " + url(A) + ", but");
 
         dataOf(4);
-        refuses("this member runs, and is reached at " + runsAt + ", not at " + url(A) + ": give --peer-port");
+        refuses("this member is running at " + runsAt + ", not at " + url(A) + "; set --peer-port");
     }
 
     @Test
@@ -148,7 +148,7 @@ class RestartRulesTest extends ClusterScene {
         notListeningAt(A);
         members(started(1, A, OLD), started(2, B), started(4, D));
         leaderlessAt(B, 2);
-        waits("start etcd by hand on this data, then run etcdctl member update 1 --peer-urls=" + url(A));
+        waits("start etcd manually on this data, then run etcdctl member update 1 --peer-urls=" + url(A));
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.FakeClock;
@@ -115,7 +116,7 @@ class WithoutAwsTest extends ClusterScene {
             token = "two words";
 
             assertThatThrownBy(() -> restarted(ME, Duration.ZERO))
-                    .hasMessageContaining("two words cannot be written without quotes: give another");
+                    .hasMessageContaining("two words cannot be written without quotes; set another");
         }
     }
 
@@ -132,8 +133,8 @@ class WithoutAwsTest extends ClusterScene {
         Shutdown shutdown = clock.shutdown();
         shutdown.request("SIGTERM");
 
-        try (ClusterJoiner joiner = new ClusterJoiner(Mode.START, observer(true), null, shutdown)) {
-            assertThatThrownBy(joiner::run).hasMessageContaining("nothing is changed any more");
+        try (ClusterJoiner joiner = new ClusterJoiner(Mode.START, observer(Purpose.START), null, null, shutdown)) {
+            assertThatThrownBy(joiner::run).hasMessageContaining("no further changes are made");
         }
     }
 
@@ -141,12 +142,13 @@ class WithoutAwsTest extends ClusterScene {
     void theDiskIsNeededToStartAndNotToLeave() throws Exception {
         options("--data-dir", "" + folder);
         writeLog();
-        assertThat(observer(false).unprobed().data().isInitialised()).isTrue();
+        assertThat(observer(Purpose.OWN_MEMBER).unprobed().data().isInitialised())
+                .isTrue();
 
         options("--data-dir", "" + Files.writeString(folder.resolve("data"), ""));
 
-        assertThat(observer(false).unprobed().data()).isEqualTo(DataDirectory.NO_DATA);
-        assertThatThrownBy(() -> observer(true).unprobed()).hasMessageContaining("is not a directory");
+        assertThat(observer(Purpose.OWN_MEMBER).unprobed().data()).isEqualTo(DataDirectory.NO_DATA);
+        assertThatThrownBy(() -> observer(Purpose.START).unprobed()).hasMessageContaining("is not a directory");
     }
 
     @Test
@@ -158,16 +160,16 @@ class WithoutAwsTest extends ClusterScene {
         HttpServer here = peerPort("127.0.0.1", port, "7", members);
         HttpServer dead = peerPort("127.0.0.2", port, "63", members);
         try {
-            assertThat(observer(false).observe().clusterIds()).containsExactly(7L);
+            assertThat(observer(Purpose.OWN_MEMBER).observe().clusterIds()).containsExactly(7L);
         } finally {
             here.stop(0);
             dead.stop(0);
         }
     }
 
-    private ClusterObserver observer(boolean isToStart) {
+    private ClusterObserver observer(Purpose purpose) {
         DecisionLog log = new DecisionLog(A);
         Prober prober = options.prober(new EtcdOptions());
-        return new ClusterObserver(options, List.of(), ME, groups(Duration.ZERO), prober, isToStart, log);
+        return new ClusterObserver(options, List.of(), ME, groups(Duration.ZERO), prober, purpose, log);
     }
 }

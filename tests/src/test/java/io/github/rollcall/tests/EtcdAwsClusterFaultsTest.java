@@ -74,11 +74,9 @@ class EtcdAwsClusterFaultsTest {
 
     @Test
     void theFileIsReadableByAllAndNotTouchedWhenNothingChanges() throws IOException {
-        Files.writeString(node.parameters, "OLD=1\n");
-
         assertThat(node.tool("--output", node.parameters.toString()).run().exit())
                 .isZero();
-        assertThat(Files.readString(node.parameters)).startsWith("ETCD_NAME=").doesNotContain("OLD");
+        assertThat(Files.readString(node.parameters)).startsWith("ETCD_NAME=");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(node.parameters)))
                 .isEqualTo("rw-r--r--");
         try (Stream<Path> files = Files.list(node.parameters.getParent())) {
@@ -105,10 +103,10 @@ class EtcdAwsClusterFaultsTest {
 
             assertThat(run.exit()).isEqualTo(78);
             assertThat(run.err()).contains("--output").contains("does not exist");
-            // As root it would be replaced by a file.
-            Run device = second.tool("--output", "/dev/null").args(mode).run();
-            assertThat(device.exit()).isEqualTo(78);
-            assertThat(device.err()).contains("--output /dev/null cannot be written: it is no regular file");
+            Run directory =
+                    second.tool("--output", folder.toString()).args(mode).run();
+            assertThat(directory.exit()).isEqualTo(78);
+            assertThat(directory.err()).contains("--output " + folder + " cannot be written: it is a directory");
         }
         assertThat(lab.members()).hasSize(1);
     }
@@ -236,7 +234,7 @@ class EtcdAwsClusterFaultsTest {
                 "<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>");
         assertThat(node.tool("--dry-run", "--private-ip", node.address).run().err())
                 .contains("verdict wait")
-                .contains("does not run");
+                .contains("is not running");
     }
 
     @Test
@@ -245,7 +243,7 @@ class EtcdAwsClusterFaultsTest {
                 .run();
 
         assertThat(run.exit()).isEqualTo(75);
-        assertThat(run.err()).contains("i-0123456789abcdef0 is in no Auto Scaling group yet");
+        assertThat(run.err()).contains("i-0123456789abcdef0 is not in an Auto Scaling group yet");
     }
 
     @Test
@@ -320,7 +318,7 @@ class EtcdAwsClusterFaultsTest {
             Run run = node.tool("--wait", "1s").run();
 
             assertThat(run.exit()).as("%s", run).isEqualTo(69);
-            assertThat(run.err()).contains("answers, and cannot be understood");
+            assertThat(run.err()).contains("unexpected response from");
             assertThat(run.out()).isEmpty();
         } finally {
             web.stop(0);
@@ -336,7 +334,7 @@ class EtcdAwsClusterFaultsTest {
                 .run();
 
         assertThat(run.exit()).isEqualTo(78);
-        assertThat(run.err()).contains("no member's data in the data directory: give --data-dir");
+        assertThat(run.err()).contains("the data directory is empty; set --data-dir");
     }
 
     @Test
@@ -349,7 +347,9 @@ class EtcdAwsClusterFaultsTest {
 
         Run lost = node.tool("--startup-patience", "0").run();
         assertThat(lost.exit()).as("%s", lost).isEqualTo(65);
-        assertThat(lost.err()).contains("member/snap/db is a member's").contains("move " + node.dataDir + " away");
+        assertThat(lost.err())
+                .contains("member/snap/db belongs to a member")
+                .contains("move " + node.dataDir + " away");
         Run apart = node.tool("--wal-dir", elsewhere.toString()).run();
         assertThat(apart.err()).contains("verdict restart");
         Files.move(elsewhere, wal);

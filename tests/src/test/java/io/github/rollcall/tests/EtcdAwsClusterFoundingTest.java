@@ -122,7 +122,7 @@ class EtcdAwsClusterFoundingTest {
         nodes.get(0).startEtcd(Way.ENVIRONMENT_FILE);
         Node newcomer = lab.replace(nodes.get(2));
 
-        Run outside = waits(newcomer).says("this one is not among them");
+        Run outside = waits(newcomer).says("this node is not a founder");
         Run late = waits(nodes.get(1));
 
         lab.startWhenDone(List.of(nodes.get(1), newcomer), List.of(late, outside));
@@ -180,7 +180,7 @@ class EtcdAwsClusterFoundingTest {
                 .run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
-        assertThat(run.err()).contains("no member answers at http://127.0.0.1:9 of --endpoints");
+        assertThat(run.err()).contains("no member responds at http://127.0.0.1:9, which --endpoints names");
     }
 
     // ---

@@ -52,7 +52,9 @@ class EtcdAwsClusterReachTest {
         }
         Run dryRun = joiner.tool("--dry-run").run();
         assertThat(dryRun.exit()).isEqualTo(69);
-        assertThat(dryRun.err()).contains(member.peerUrl() + ": refused").contains("verdict wait");
+        assertThat(dryRun.err())
+                .contains(member.peerUrl() + ": connection refused")
+                .contains("verdict wait");
 
         member.kill();
         member.startEtcd(Way.ENVIRONMENT_FILE);
@@ -89,7 +91,7 @@ class EtcdAwsClusterReachTest {
         Run run = joiner.start("--peer-scheme", "https", "--wait", "1s");
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
-        assertThat(run.err()).contains("give --peer-scheme http");
+        assertThat(run.err()).contains("use --peer-scheme http");
         stillWritesAlone();
     }
 
@@ -108,7 +110,7 @@ class EtcdAwsClusterReachTest {
         options.set(options.indexOf("--peer-scheme") + 1, "http");
         Run plain = lab.bare(joiner).args(options.toArray(String[]::new)).run();
         assertThat(plain.exit()).as("%s", plain).isEqualTo(78);
-        assertThat(plain.err()).contains("give --peer-scheme https");
+        assertThat(plain.err()).contains("use --peer-scheme https");
         stillWritesAlone();
         assertThat(joiner.start("--wait", "60s").exit()).isZero();
         lab.awaitMembers(lab.nodes());
@@ -125,9 +127,9 @@ class EtcdAwsClusterReachTest {
         Run refused = moved.start("--wait", "1s");
         assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
         assertThat(refused.err())
-                .contains("lists this member at " + old.peerUrl() + ", and it is at " + moved.peerUrl() + " now")
+                .contains("lists this member at " + old.peerUrl() + ", but it is now at " + moved.peerUrl())
                 .contains("etcdctl member update")
-                .contains("start etcd by hand");
+                .contains("start etcd manually");
 
         startByHand(moved);
         Node joiner = lab.scale(2).get(0);
@@ -160,7 +162,7 @@ class EtcdAwsClusterReachTest {
         Node without = lab.replace(old.get(2));
         Run refused = second.start("--wait", "1s");
         assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
-        assertThat(refused.err()).contains("start etcd by hand on this data").doesNotContain("move it away");
+        assertThat(refused.err()).contains("start etcd manually on this data").doesNotContain("move it away");
         startByHand(second);
         Run corrected = second.tool().run();
         assertThat(corrected.exit()).as("%s", corrected).isZero();

@@ -103,7 +103,7 @@ class EtcdAwsClusterTest {
 
         Run waiting = replacements.get(0).start("--wait", "5s");
         assertThat(waiting.exit()).as("%s", waiting).isEqualTo(75);
-        assertThat(waiting.err()).contains("--force-new-cluster on one member that is left");
+        assertThat(waiting.err()).contains("Recover from a lost quorum");
 
         survivor.kill();
         assertThat(survivor.begin().exit()).isZero();
@@ -144,7 +144,7 @@ class EtcdAwsClusterTest {
 
         assertThat(leave.exit()).isEqualTo(75);
         assertThat(leave.err())
-                .contains("the rest would be no quorum without this node")
+                .contains("the remaining members would not have a quorum")
                 .contains(nodes.get(2) + " (not listening)");
         assertThat(lab.members()).hasSize(3);
     }
@@ -237,7 +237,7 @@ class EtcdAwsClusterTest {
 
         Run refused = node.start();
         assertThat(refused.exit()).isEqualTo(78);
-        assertThat(refused.err()).contains("was removed from the cluster while it was off");
+        assertThat(refused.err()).contains("was removed from the cluster while it was stopped");
 
         node.loseDisk();
         assertThat(node.start("--wait", "60s").exit()).isZero();
@@ -307,7 +307,7 @@ class EtcdAwsClusterTest {
                 .run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(69);
-        assertThat(run.err()).contains("cannot be understood");
+        assertThat(run.err()).contains("unexpected response from");
     }
 
     @Test

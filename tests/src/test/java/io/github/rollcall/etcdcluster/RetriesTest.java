@@ -17,16 +17,18 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How long is tried what may pass, and what only IAM, Auto Scaling or the disk's mount may yet learn of. */
-class EtcdClusterServiceTest {
+class RetriesTest {
+    private static final Duration WAIT = Duration.ofSeconds(60);
     private static final StartupPatience AT_BOOT = new StartupPatience();
-    private static final RollcallException AWAY = new RollcallException(ExitCode.UNAVAILABLE, "AWS is away");
-    private static final RollcallException REFUSED = new RollcallException(ExitCode.REFUSED, "refused by AWS");
-    private static final RollcallException NO_GROUP =
+    private final RollcallException unreachable = new RollcallException(ExitCode.UNAVAILABLE, "AWS is away");
+    private final RollcallException refused = new RollcallException(ExitCode.REFUSED, "refused by AWS");
+    private final RollcallException noGroup =
             new RollcallException(ExitCode.CONFIG, "there is no group", new NoSuchElementException());
 
     @TempDir
@@ -34,22 +36,20 @@ class EtcdClusterServiceTest {
 
     private final FakeClock clock = new FakeClock();
     private final Shutdown shutdown = clock.shutdown();
-    private final EtcdClusterService service =
-            new EtcdClusterService(null, null, null, null, Duration.ofSeconds(60), shutdown);
     private final DecisionLog log = new DecisionLog("i-a");
     private final AtomicInteger attempts = new AtomicInteger();
 
     @Test
     void whatMayPassIsTriedForAsLongAsWait() {
-        RollcallException given = fails(AT_BOOT, AWAY);
+        RollcallException given = fails(AT_BOOT, unreachable);
 
-        assertThat(given).isSameAs(AWAY);
+        assertThat(given).isSameAs(unreachable);
         assertThat(clock.elapsed()).isBetween(Duration.ofSeconds(60), Duration.ofSeconds(62));
     }
 
     @Test
     void aRefusalOrAnAbsenceAtBootIsTriedForTwoMinutes() {
-        for (RollcallException failure : new RollcallException[] {REFUSED, NO_GROUP}) {
+        for (RollcallException failure : new RollcallException[] {refused, noGroup}) {
             Duration before = clock.elapsed();
             RollcallException given = fails(AT_BOOT, failure);
 
@@ -61,9 +61,9 @@ class EtcdClusterServiceTest {
     @Test
     void otherwiseARefusalOrAnAbsenceIsAnsweredAtOnce() {
         StartupPatience atOnce = new StartupPatience(Duration.ZERO);
-        assertThat(fails(atOnce, REFUSED)).isSameAs(REFUSED);
-        assertThat(fails(atOnce, NO_GROUP)).isSameAs(NO_GROUP);
-        RollcallException wrong = new RollcallException(ExitCode.CONFIG, "two clusters answer");
+        assertThat(fails(atOnce, refused)).isSameAs(refused);
+        assertThat(fails(atOnce, noGroup)).isSameAs(noGroup);
+        RollcallException wrong = new RollcallException(ExitCode.CONFIG, "two clusters respond");
         assertThat(fails(AT_BOOT, wrong)).isSameAs(wrong);
 
         assertThat(clock.sleeps()).isEmpty();
@@ -89,13 +89,13 @@ class EtcdClusterServiceTest {
         assertThatThrownBy(() -> read(link, null, () -> {}))
                 .isInstanceOfSatisfying(
                         RollcallException.class, f -> assertThat(f.exit()).isEqualTo(ExitCode.CONFIG))
-                .hasMessageEndingWith("not mounted?");
+                .hasMessageEndingWith("check that the disk is mounted");
     }
 
     /** @param mount what happens before the third attempt */
     private DataDirectory read(Path data, Path wal, ThrowingCallable mount) {
         attempts.set(0);
-        return service.untilDone(log, AT_BOOT, () -> {
+        return untilDone(AT_BOOT, () -> {
             if (attempts.incrementAndGet() == 3) {
                 assertThatCode(mount).doesNotThrowAnyException();
             }
@@ -105,9 +105,9 @@ class EtcdClusterServiceTest {
 
     @Test
     void whatSucceedsInBetweenIsTheResult() {
-        String result = service.untilDone(log, AT_BOOT, () -> {
+        String result = untilDone(AT_BOOT, () -> {
             if (attempts.incrementAndGet() < 8) {
-                throw AWAY;
+                throw unreachable;
             }
             return "added";
         });
@@ -120,9 +120,9 @@ class EtcdClusterServiceTest {
     @Test
     void whateverIsInTheWayNextIsLoggedOnce() {
         RollcallException refusedByEtcd = new RollcallException(ExitCode.TEMPORARY, "unhealthy cluster");
-        String logged = InProcess.logOf(() -> service.untilDone(log, AT_BOOT, () -> {
+        String logged = InProcess.logOf(() -> untilDone(AT_BOOT, () -> {
             if (attempts.incrementAndGet() < 8) {
-                throw attempts.get() < 4 ? AWAY : refusedByEtcd;
+                throw attempts.get() < 4 ? unreachable : refusedByEtcd;
             }
             return "added";
         }));
@@ -134,14 +134,44 @@ class EtcdClusterServiceTest {
     void aStopEndsIt() {
         shutdown.request("SIGTERM");
 
-        assertThat(fails(AT_BOOT, AWAY)).isSameAs(AWAY);
+        assertThat(fails(AT_BOOT, unreachable)).isSameAs(unreachable);
         assertThat(attempts).hasValue(1);
+    }
+
+    @Test
+    void normalWaitingIsNoWarningAndItsAdviceComesAtTheEnd() {
+        RollcallException booting = new Decision.WaitForBoot("i-b is booting", "check i-b").failure();
+
+        String logged =
+                InProcess.logOf(() -> assertThat(fails(AT_BOOT, booting)).hasMessage("i-b is booting; check i-b"));
+
+        assertThat(logged).isEmpty();
+        assertThat(clock.elapsed()).isBetween(Duration.ofSeconds(60), Duration.ofSeconds(61));
+    }
+
+    @Test
+    void theTimeOfARestoreDoesNotCountAgainstWait() {
+        Duration restore = Duration.ofMinutes(10);
+        Supplier<String> attempt = () -> {
+            if (attempts.incrementAndGet() == 1) {
+                clock.advance(restore);
+                throw unreachable;
+            }
+            return "restored";
+        };
+
+        assertThat(new Retries(WAIT, AT_BOOT, log, shutdown).untilDone(attempt, () -> restore))
+                .isEqualTo("restored");
+    }
+
+    private <T> T untilDone(StartupPatience startup, Supplier<T> attempt) {
+        return new Retries(WAIT, startup, log, shutdown).untilDone(attempt, () -> Duration.ZERO);
     }
 
     private RollcallException fails(StartupPatience startup, RollcallException failure) {
         return catchThrowableOfType(
                 RollcallException.class,
-                () -> service.untilDone(log, startup, () -> {
+                () -> untilDone(startup, () -> {
                     attempts.incrementAndGet();
                     throw failure;
                 }));

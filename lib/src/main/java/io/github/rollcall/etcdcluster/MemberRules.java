@@ -1,0 +1,99 @@
+package io.github.rollcall.etcdcluster;
+
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.Decision.Done;
+import io.github.rollcall.etcdcluster.Decision.Wait;
+import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.tool.ExitCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** The rules for tasks on a running cluster: leaving, promotion, finding its endpoints, and removing dead members. Pure. */
+@NullMarked
+final class MemberRules {
+    private MemberRules() {}
+
+    static Decision client(ClusterView view) {
+        return withQuorum(view, cluster -> new Done("the cluster has a quorum"));
+    }
+
+    static Decision leave(ClusterView view) {
+        return withQuorum(view, cluster -> {
+            EtcdMember me = view.ownMember(cluster);
+            if (me == null) {
+                return new Done("the cluster does not list this node");
+            }
+            return view.canSpare(cluster, me)
+                    ? new Decision.Leave("the remaining members have a quorum", me)
+                    : new Wait("cannot leave: the remaining members would not have a quorum: " + view.findings());
+        });
+    }
+
+    /** Promotes a learner only if its vote will be available. etcd itself checks that the learner is in sync. */
+    static Decision promote(ClusterView view) {
+        return withQuorum(view, cluster -> {
+            EtcdMember me = view.ownMember(cluster);
+            if (me == null) {
+                return new Wait("the cluster does not list this node");
+            }
+            if (!me.learner()) {
+                return new Done("this node is a voting member");
+            }
+            // From etcd 3.5.30 on, a learner's client port rejects every login, so the peer port also counts.
+            if (view.of(me) == null && !view.isMemberAt(view.peerUrl(), cluster.clusterId())) {
+                return new Wait(
+                        "cannot promote: this node's etcd does not respond at "
+                                + view.urls().client(view.address()),
+                        ExitCode.UNAVAILABLE);
+            }
+            return PeerReach.require(view, cluster, new Decision.Promote("this node is a learner", me));
+        });
+    }
+
+    /** Returns the removal of one member whose instance is gone, if the remaining members keep a quorum. */
+    static Optional<Decision.Eject> eject(ClusterView view, EtcdMembership cluster) {
+        return goneMembers(view, cluster).stream()
+                .filter(member -> view.canSpare(cluster, member))
+                .findFirst()
+                .map(member -> new Decision.Eject(
+                        member.label() + " does not respond, and EC2 reports that its instance is gone", member));
+    }
+
+    /** Returns the members whose instances are gone and whose disks no other instance is using, sorted by id. */
+    static List<EtcdMember> goneMembers(ClusterView view, EtcdMembership cluster) {
+        return cluster.members().stream()
+                .filter(m -> view.isGone(m) && !view.answers(m) && view.instanceListedFor(m) == null)
+                .sorted(Comparator.comparing(EtcdMember::id, Long::compareUnsigned))
+                .toList();
+    }
+
+    /** Returns a halt if two clusters respond, or if no member has a quorum and some response was not understood. */
+    static Optional<Decision> unusableResponses(ClusterView view) {
+        if (view.clusterIds().size() > 1) {
+            return Optional.of(new Decision.Refuse("two clusters respond: " + view.findings()
+                    + "; determine which cluster is correct, and stop the other"));
+        }
+        if (view.mostUpToDateMember() != null) {
+            return Optional.empty();
+        }
+        return view.found(Kind.UNREADABLE).stream()
+                .findFirst()
+                .map(probe -> Decision.halt(
+                        probe.problem().exit(),
+                        "unexpected response from " + probe.who() + ": "
+                                + probe.problem().getMessage()));
+    }
+
+    static Decision noQuorum(ClusterView view) {
+        return new Wait("no responding member has a quorum: " + view.findings());
+    }
+
+    private static Decision withQuorum(ClusterView view, Function<EtcdMembership, Decision> rule) {
+        return unusableResponses(view)
+                .orElseGet(() -> view.mostUpToDateMember() == null ? noQuorum(view) : rule.apply(view.knownMembers()));
+    }
+}

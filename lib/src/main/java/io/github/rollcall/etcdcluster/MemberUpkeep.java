@@ -1,0 +1,172 @@
+package io.github.rollcall.etcdcluster;
+
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
+import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.tool.RollcallException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Membership tasks for a daemon that runs next to a member. They follow the same safety rules as a node that starts.
+ *
+ * <p>Each method makes one attempt, and throws a {@link RollcallException} if it fails. Not thread-safe.
+ */
+@NullMarked
+public final class MemberUpkeep implements AutoCloseable {
+    /** The result of {@link #leave()}. */
+    public enum Departure {
+        /** This node's member was removed. */
+        LEFT,
+        /** The cluster does not list this node. */
+        NOT_A_MEMBER,
+        /** This node is the only voting member, so it cannot be removed. */
+        LAST_MEMBER
+    }
+
+    private final EtcdClusterService service;
+    private final MemberChanges changes;
+    private final Prober prober;
+
+    /**
+     * Checks the service's options. No connection is made yet.
+     *
+     * @param service supplies the options, this instance and its group
+     */
+    public MemberUpkeep(EtcdClusterService service) {
+        service.options().check();
+        this.service = service;
+        changes = new MemberChanges(service.etcd(), service.shutdown());
+        prober = service.options().prober(service.etcd());
+    }
+
+    /** Returns the client URL of this node's etcd, without calling AWS or etcd. */
+    public URI localClientUrl() {
+        ClusterView local = service.observer(prober, Purpose.OWN_MEMBER).local();
+        return URI.create(local.urls().client(local.address()));
+    }
+
+    /** Returns true if this node's data directory holds a member's data. */
+    public boolean hasData() {
+        ClusterOptions options = service.options();
+        return DataDirectory.read(options.dataDir(), options.walDir()).isInitialised();
+    }
+
+    /** Reads the group's desired capacity from AWS. It is 0 if the group is scaled to zero or is being deleted. */
+    public int desiredCapacity() {
+        service.groups().refresh();
+        return service.groups().read().desired();
+    }
+
+    /**
+     * Returns the client URLs of the voting members that have a quorum, with the most up-to-date member first. This also works on
+     * a machine outside the group.
+     *
+     * @throws RollcallException if no member has a quorum, or if two clusters respond
+     */
+    public List<URI> servingEndpoints() {
+        return observing(Purpose.OWN_MEMBER, observer -> {
+            ClusterView view = observer.observe();
+            throwIfHalted(MemberRules.client(view));
+            return view.found(Kind.SERVING).stream()
+                    .sorted(ClusterView.BY_APPLIED_INDEX.reversed())
+                    .map(probe -> URI.create(probe.clientUrl()))
+                    .toList();
+        });
+    }
+
+    /**
+     * Removes, one at a time, each member that does not respond, whose instance EC2 reports as gone, and without which the
+     * remaining members have a quorum. AWS is not called while all members respond.
+     *
+     * @return the removed members; empty if there are none, or if the cluster has no quorum
+     */
+    public List<EtcdMember> removeGoneMembers() {
+        return observing(Purpose.ALL_MEMBERS, observer -> {
+            List<EtcdMember> removed = new ArrayList<>();
+            while (!allMembersRespond(observer.probed(observer.local(), null))) {
+                Optional<EtcdMember> member = removeOne(observer);
+                if (member.isEmpty()) {
+                    break;
+                }
+                removed.add(member.get());
+            }
+            return removed;
+        });
+    }
+
+    private static boolean allMembersRespond(ClusterView view) {
+        EtcdMembership cluster = view.knownMembers();
+        return cluster != null && cluster.members().stream().allMatch(member -> view.of(member) != null);
+    }
+
+    private Optional<EtcdMember> removeOne(ClusterObserver observer) {
+        ObservationAge age = new ObservationAge(service.shutdown()::nanoTime);
+        service.groups().refresh();
+        ClusterView view = observer.observe();
+        if (view.mostUpToDateMember() == null) {
+            return Optional.empty();
+        }
+        throwIfHalted(MemberRules.client(view));
+        Optional<Decision.Eject> eject = MemberRules.eject(view, view.knownMembers());
+        if (eject.isPresent()) {
+            observer.log().report("verdict eject", eject.get().reason());
+            age.check();
+            changes.eject(view, eject.get());
+        }
+        return eject.map(Decision.Eject::member);
+    }
+
+    /**
+     * Removes this node's member. If the member is the leader, it transfers leadership first.
+     *
+     * @return what was done
+     * @throws RollcallException a transient failure if the cluster has no quorum, or would have none without this node
+     */
+    public Departure leave() {
+        return observing(Purpose.OWN_MEMBER, observer -> {
+            ClusterView view = observer.observe();
+            Decision decision = MemberRules.leave(view);
+            if (decision instanceof Decision.Leave leave) {
+                changes.leave(view, leave);
+                return Departure.LEFT;
+            }
+            if (decision instanceof Decision.Wait && isOnlyVoter(view)) {
+                return Departure.LAST_MEMBER;
+            }
+            throwIfHalted(decision);
+            return Departure.NOT_A_MEMBER;
+        });
+    }
+
+    private static boolean isOnlyVoter(ClusterView view) {
+        return view.mostUpToDateMember() != null
+                && PeerReach.otherVoters(view, view.knownMembers()).isEmpty();
+    }
+
+    private static void throwIfHalted(Decision decision) {
+        if (decision instanceof Decision.Halt halt) {
+            throw halt.failure();
+        }
+    }
+
+    /** Keeps no connection between calls, because a daemon outlives the members that it has probed. */
+    private <T> T observing(Purpose purpose, Function<ClusterObserver, T> work) {
+        try {
+            return work.apply(service.observer(prober, purpose));
+        } finally {
+            prober.disconnect();
+        }
+    }
+
+    /** Releases the threads that probe the members. */
+    @Override
+    public void close() {
+        prober.close();
+    }
+}

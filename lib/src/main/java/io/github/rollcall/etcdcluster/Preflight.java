@@ -1,0 +1,143 @@
+package io.github.rollcall.etcdcluster;
+
+import io.github.rollcall.etcdcluster.Decision.Verdict;
+import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** Refuses a start that would fail or would harm the other members. Changes nothing. Not thread-safe. */
+@NullMarked
+final class Preflight {
+    private static final String QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
+    private static final long DEFAULT_QUOTA = 2L << 30;
+
+    private final InstalledEtcd installed;
+    private final Map<String, String> variables;
+    private final ToLongFunction<String> databaseSize;
+    private final DecisionLog log;
+
+    /**
+     * Creates the checks.
+     *
+     * @param databaseSize returns the size in bytes of the database of the member at a client URL
+     */
+    Preflight(
+            InstalledEtcd installed,
+            Map<String, String> variables,
+            ToLongFunction<String> databaseSize,
+            DecisionLog log) {
+        this.installed = installed;
+        this.variables = variables;
+        this.databaseSize = databaseSize;
+        this.log = log;
+    }
+
+    /** Throws a configuration error if this node's etcd must not be started as the verdict says. */
+    void check(ClusterView view, Verdict verdict) {
+        switch (verdict) {
+            case NEW, RESTORE -> checkSupported();
+            case RESTART -> checkNoVersionIsSkipped(view);
+            case REJOIN -> checkNewMember(view);
+            case JOIN -> {
+                checkNotOlderThanCluster(view);
+                checkNewMember(view);
+                if (installed.version().isPresent()) {
+                    // An etcd on the PATH runs as the same user as this tool.
+                    DataDirectory.checkWritable(
+                            view.options().dataDir(), view.options().walDir());
+                }
+            }
+            case UPDATE_PEER_URL, EJECT, REPLACE, LEAVE, PROMOTE, DONE, WAIT, REFUSE -> {}
+        }
+    }
+
+    private void checkNewMember(ClusterView view) {
+        checkSupported();
+        checkNoVersionIsSkipped(view);
+        view.found(Kind.SERVING).stream()
+                .mapToLong(member -> databaseSize.applyAsLong(member.clientUrl()))
+                .max()
+                .ifPresent(size -> checkQuota(size, "the cluster's database"));
+    }
+
+    private void checkSupported() {
+        Optional<EtcdVersion> version = installed.version();
+        if (version.isPresent() && version.get().isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
+            throw refusal("the etcd on the PATH is " + version.get() + "; install etcd 3.4 or later");
+        }
+    }
+
+    /** One etcd 3.6 member in a 3.4 cluster crashes every 3.4 member, and they crash again on each restart. */
+    private void checkNoVersionIsSkipped(ClusterView view) {
+        oldestMember(view).ifPresent(oldest -> {
+            Optional<EtcdVersion> version = installed.version();
+            if (version.isPresent()
+                    && oldest.nextSeries().isBefore(version.get().series())) {
+                throw mismatch(version.get(), oldest, "skipping a minor version can crash the other members");
+            }
+        });
+    }
+
+    private void checkNotOlderThanCluster(ClusterView view) {
+        oldestMember(view).ifPresent(oldest -> {
+            if (oldest.isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
+                throw refusal("the cluster has a member with etcd " + oldest + "; upgrade it to 3.4 or later");
+            }
+            Optional<EtcdVersion> version = installed.version();
+            if (version.isPresent() && version.get().isBefore(oldest.series())) {
+                throw mismatch(version.get(), oldest, "an older etcd cannot join");
+            }
+        });
+    }
+
+    /**
+     * Refuses if this node's quota is below the size of the data that it will hold. Such a member raises the NOSPACE alarm, which
+     * makes the whole cluster read-only.
+     */
+    void checkQuota(long size, String data) {
+        long quota = quota();
+        if (quota > 0 && quota < size) {
+            throw refusal(QUOTA + " is " + quota + ", but " + data + " has " + size + " bytes; this member would make"
+                    + " the whole cluster read-only. Raise the quota on this node");
+        }
+        if (quota == 0 && DEFAULT_QUOTA < size) {
+            // etcd may get its quota from a flag or a configuration file, which this tool cannot see.
+            log.warn(
+                    "check etcd's quota",
+                    data + " exceeds etcd's default quota of 2 GiB, and " + QUOTA + " is not set");
+        }
+    }
+
+    /** As in etcd, 0 selects the default and a negative value disables the quota. */
+    private long quota() {
+        String text = variables.getOrDefault(QUOTA, "");
+        try {
+            return text.isEmpty() ? 0 : Long.decode(text.replace("_", ""));
+        } catch (NumberFormatException e) {
+            throw new RollcallException(
+                    ExitCode.CONFIG, QUOTA + " is '" + text + "': etcd expects a number of bytes", e);
+        }
+    }
+
+    private static Optional<EtcdVersion> oldestMember(ClusterView view) {
+        return view.probes().stream()
+                .filter(probe -> probe.status() != null)
+                .flatMap(probe -> EtcdVersion.find(probe.status().version()).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private static RollcallException mismatch(EtcdVersion installed, EtcdVersion oldest, String consequence) {
+        return refusal("the etcd on the PATH is " + installed + ", and the cluster has a member with etcd "
+                + oldest.seriesName() + ": " + consequence + "; install etcd " + oldest.seriesName() + ", or "
+                + oldest.nextSeries().seriesName() + " to upgrade");
+    }
+
+    private static RollcallException refusal(String sentence) {
+        return new RollcallException(ExitCode.CONFIG, sentence);
+    }
+}

@@ -1,0 +1,84 @@
+package io.github.rollcall.etcdcluster;
+
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RetryPolicies;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.StartupPatience;
+import java.time.Duration;
+import java.util.NoSuchElementException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Repeats an attempt. Transient failures are retried for {@code --wait}. Refusals, and resources that may appear shortly after
+ * boot, are retried for {@code --startup-patience}; the latter have a {@link NoSuchElementException} as their cause.
+ */
+@NullMarked
+final class Retries {
+    /** The longest pause must be shorter than the time for which a founder publishes its decision; see {@link Bootstrap}. */
+    private static final RetryPolicies BACKOFF = new RetryPolicies(Duration.ofMillis(300), Duration.ofSeconds(2));
+    /** The pause while instances boot. AWS responses are cached, so only the peers are probed this often. */
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    /** The cause of a failure that is part of a healthy start. Such a failure is not logged as a warning. */
+    static final class ExpectedWait extends Exception {
+        private static final long serialVersionUID = 1;
+
+        ExpectedWait() {
+            super("waiting for other instances", null, false, false);
+        }
+    }
+
+    private final Duration wait;
+    private final StartupPatience startup;
+    private final DecisionLog log;
+    private final Shutdown shutdown;
+
+    Retries(Duration wait, StartupPatience startup, DecisionLog log, Shutdown shutdown) {
+        this.wait = wait;
+        this.startup = startup;
+        this.log = log;
+        this.shutdown = shutdown;
+    }
+
+    /**
+     * Returns the result of the first successful attempt, or throws the last failure.
+     *
+     * @param uncounted returns the time so far that was spent working instead of waiting
+     */
+    <T> T untilDone(Supplier<T> attempt, Supplier<Duration> uncounted) {
+        OutageLog outage = new OutageLog(Log.of(EtcdClusterService.TOOL));
+        long begun = shutdown.nanoTime();
+        int faults = 0;
+        while (true) {
+            try {
+                T result = attempt.get();
+                outage.recovered();
+                return result;
+            } catch (RollcallException failure) {
+                Duration elapsed = Duration.ofNanos(shutdown.nanoTime() - begun).minus(uncounted.get());
+                if (!isRetried(failure, elapsed)) {
+                    throw failure;
+                }
+                Duration pause = POLL;
+                if (!(failure.getCause() instanceof ExpectedWait)) {
+                    // The outage log shows only the first of several transient failures.
+                    log.report("not yet", failure.getMessage());
+                    outage.failed(failure, "retrying");
+                    pause = BACKOFF.delay(++faults);
+                }
+                if (!shutdown.sleepUnlessStopped(pause)) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private boolean isRetried(RollcallException failure, Duration elapsed) {
+        return failure.isTransient()
+                ? elapsed.compareTo(wait) < 0
+                : startup.covers(failure, failure.getCause() instanceof NoSuchElementException, elapsed);
+    }
+}

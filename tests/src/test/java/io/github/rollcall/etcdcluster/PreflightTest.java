@@ -1,0 +1,165 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.rollcall.etcd.EtcdStatus;
+import io.github.rollcall.etcdcluster.Decision.Verdict;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.SmallDisk;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The checks of the installed programs, the quota and the data directory before a start. */
+class PreflightTest extends ClusterScene {
+    @TempDir
+    private Path folder;
+
+    private final Map<String, String> variables = new HashMap<>();
+    private long databaseSize = 1000;
+
+    @BeforeEach
+    void useTheTemporaryFolder() {
+        variables.put("PATH", folder.toString());
+        options("--data-dir", folder + "/not/yet", "--wal-dir", folder + "/wal");
+    }
+
+    @Test
+    void aNodeThatCouldNotWriteItsDataIsNotAdded() throws IOException {
+        Path mount = folder.resolve("disk");
+        try (SmallDisk disk = new SmallDisk(mount, "1m")) {
+            disk.makeReadOnly();
+            options("--data-dir", mount + "/not/yet");
+            // Without an etcd on the PATH, etcd runs elsewhere, as another user and with other mounts.
+            check(Verdict.JOIN);
+
+            install("etcd", "etcd Version: 3.5.16");
+            refused(Verdict.JOIN, mount + " is not writable");
+            options("--data-dir", "" + folder, "--wal-dir", mount + "/wal");
+            refused(Verdict.JOIN, mount + " is not writable");
+        }
+    }
+
+    @Test
+    void anOlderEtcdDoesNotJoinAndMayRestart() throws IOException {
+        servingAt(B, 2);
+        for (String version : List.of("3.6.1", "3.5.16")) {
+            install("etcd", "etcd Version: " + version);
+            check(Verdict.JOIN);
+        }
+
+        install("etcd", "etcd Version: 3.4.34");
+
+        check(Verdict.RESTART);
+        refused(Verdict.JOIN, "; install etcd 3.5, or 3.6 to upgrade");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.3.27", "2.3.8"})
+    void anEtcdBefore34StartsNoNewMember(String version) throws IOException {
+        install("etcd", "etcd Version: " + version);
+
+        for (Verdict verdict : List.of(Verdict.NEW, Verdict.RESTORE, Verdict.JOIN, Verdict.REJOIN)) {
+            refused(verdict, "the etcd on the PATH is " + version + "; install etcd 3.4 or later");
+        }
+        check(Verdict.RESTART);
+    }
+
+    @Test
+    void noNodeJoinsAClusterBefore34() {
+        memberAt(B, new EtcdStatus(7, 2, "3.3.27", 2, 0, false), membership());
+
+        refused(Verdict.JOIN, "the cluster has a member with etcd 3.3.27");
+    }
+
+    @Test
+    void aQuotaBelowTheDatabaseIsRefused() {
+        servingAt(B, 2);
+        for (String enough : List.of("1000", "0x1000", "0", "-1", "")) {
+            variables.put("ETCD_QUOTA_BACKEND_BYTES", enough);
+            check(Verdict.JOIN);
+        }
+
+        variables.put("ETCD_QUOTA_BACKEND_BYTES", "999");
+        refused(Verdict.JOIN, "ETCD_QUOTA_BACKEND_BYTES is 999, but the cluster's database has 1000 bytes");
+        refused(Verdict.REJOIN, "read-only");
+
+        variables.put("ETCD_QUOTA_BACKEND_BYTES", "8GB");
+        refused(Verdict.JOIN, "ETCD_QUOTA_BACKEND_BYTES is '8GB'");
+    }
+
+    @Test
+    void anUnknownQuotaIsOnlyAWarning() {
+        servingAt(B, 2);
+        databaseSize = 3L << 30;
+
+        assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("exceeds etcd's default quota");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.4.23,       , 3.4.23, etcdctl, 0",
+        "3.4.27,       , 3.4.27, etcdctl, 1000000000",
+        "3.4.30, 3.5.16, 3.4.30, etcdctl, 1000000000",
+        "3.5.9,   3.5.9,  3.5.9, etcdutl, 0",
+        "3.5.10,       , 3.5.10, etcdctl, 1000000000",
+        "3.6.0,   3.6.0,  3.6.0, etcdutl, 1000000000",
+        "      ,  3.7.1,       , etcdutl, 1000000000"
+    })
+    void theRestoreCommandMatchesEtcd(String etcd, String etcdutl, String etcdctl, String program, long bump)
+            throws IOException {
+        installAll(etcd, etcdutl, etcdctl);
+
+        RestoreCommand command = RestoreCommand.find(new InstalledEtcd(variables));
+
+        assertThat(command.program()).isEqualTo(program);
+        assertThat(command.bump()).isEqualTo(bump);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.6.0, , 3.6.0, etcdutl 3.6", "3.4.23, 3.5.16, , etcdctl 3.4", ", , , etcdutl (or etcdctl"})
+    void aMissingRestoreCommandIsNamed(String etcd, String etcdutl, String etcdctl, String needed) throws IOException {
+        installAll(etcd, etcdutl, etcdctl);
+
+        assertThatThrownBy(() -> RestoreCommand.find(new InstalledEtcd(variables)))
+                .hasMessageContaining("a restore needs " + needed);
+    }
+
+    private void installAll(String etcd, String etcdutl, String etcdctl) throws IOException {
+        String[][] programs = {{"etcd", etcd}, {"etcdutl", etcdutl}, {"etcdctl", etcdctl}};
+        for (String[] program : programs) {
+            if (program[1] != null) {
+                install(program[0], program[0] + " version: " + program[1]);
+            }
+        }
+    }
+
+    private void install(String program, String output) throws IOException {
+        Path file = Files.writeString(folder.resolve(program), "#!/bin/sh\necho " + output + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private void check(Verdict verdict) {
+        new Preflight(new InstalledEtcd(variables), variables, url -> databaseSize, new DecisionLog(A))
+                .check(view(A), verdict);
+    }
+
+    private void refused(Verdict verdict, String message) {
+        assertThatThrownBy(() -> check(verdict))
+                .isInstanceOfSatisfying(
+                        RollcallException.class, f -> assertThat(f.exit()).isEqualTo(ExitCode.CONFIG))
+                .hasMessageContaining(message);
+    }
+}
