@@ -93,7 +93,7 @@ class NewCodeTest {
                 class Faulty {
                     /** Returns a name. @return the name */
                     String name() {
-                        int unused = 1;
+                        int count = 1;
                         return null;
                     }
                 }

@@ -1,14 +1,19 @@
 package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** {@code docs/library.md}: its script is the one that is run here. */
 class LibraryPageTest {
@@ -49,6 +55,61 @@ class LibraryPageTest {
         assertThat(never.err()).contains("elb-wait: error: 1 members of " + web + " are not in service");
         assertThat(missing.exit()).as("%s", missing).isEqualTo(78);
         assertThat(misused.exit()).as("%s", misused).isEqualTo(64);
+    }
+
+    @Test
+    void theDaemonOfThePageRunsWithItsOwnDependencies() throws Exception {
+        Path script = Files.writeString(folder.resolve("tg-watch.java"), block("java", "class TgWatch"));
+        String group = moto.targetGroup(TargetTypeEnum.INSTANCE);
+        String id = moto.instance().instanceId();
+        moto.elbv2.registerTargets(r -> r.targetGroupArn(moto.arn(group)).targets(target -> target.id(id)));
+        String address = "127.0.0.1:" + Servers.freePort();
+
+        try (Run daemon = ToolRunner.tool(script.toString())
+                .aws(moto.url())
+                .args(group, "--http", address)
+                .start()) {
+            daemon.says("listening");
+            await().untilAsserted(() -> assertThat(get(address, "/metrics")).contains("tg_watch_healthy_targets 1.0"));
+            assertThat(get(address, "/")).contains("1 healthy");
+            assertThat(daemon.signal("TERM").exit()).as("%s", daemon).isZero();
+        }
+        assertThat(InProcess.script(script).args("--version").run().out()).startsWith("tg-watch 1.0");
+    }
+
+    @Test
+    void theMavenSnippetOfThePageCompilesTheDaemon() throws IOException {
+        Files.writeString(
+                folder.resolve("pom.xml"),
+                "<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>tg-watch</artifactId>"
+                        + "<version>1</version><properties><maven.compiler.release>17</maven.compiler.release></properties>"
+                        + block("xml", "<dependencyManagement>") + "</project>");
+        Path sources = Files.createDirectories(folder.resolve("src/main/java"));
+        Files.writeString(sources.resolve("TgWatch.java"), block("java", "class TgWatch"));
+        ToolRunner.built();
+
+        Run maven = ToolRunner.command("mvn", "-B", "-q", "-Dmaven.repo.local=" + Servers.repository())
+                .args("org.apache.maven.plugins:maven-compiler-plugin:3.14.1:compile")
+                .start(folder, "");
+
+        assertThat(maven.exit(ToolRunner.LONG_PATIENCE)).as("%s", maven).isZero();
+        assertThat(folder.resolve("target/classes/TgWatch.class")).exists();
+    }
+
+    private static String block(String language, String part) throws IOException {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(found -> found.group(1))
+                .filter(text -> text.contains(part))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String get(String address, String path) throws IOException {
+        try (InputStream in = URI.create("http://" + address + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test
