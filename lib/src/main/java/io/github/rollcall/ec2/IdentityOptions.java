@@ -22,7 +22,7 @@ public final class IdentityOptions extends OptionGroup {
         // not started.
         check(
                 text.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}"),
-                "--instance-id is '" + text + "': expected an instance's id");
+                "--instance-id is '" + text + "': expected an instance id such as i-0123456789abcdef0");
         instanceId = text;
     }
 

@@ -19,11 +19,10 @@ import java.util.regex.Pattern;
  */
 final class EtcdErrors {
     static final String NO_LEASE = "requested lease not found";
-    static final String LATE = " did not answer in ";
-    private static final String NOT_ETCD = "what answers is not etcd's v3 API";
-    private static final String BROKEN_OFF = "the connection broke off";
-    private static final String SCHEME_HINT =
-            ": the endpoint begins with https:// if etcd uses TLS there, else with http://";
+    static final String LATE = " did not respond within ";
+    private static final String NOT_ETCD = "the response is not from etcd's v3 API";
+    private static final String BROKEN_OFF = "the connection was closed";
+    private static final String SCHEME_HINT = "; use https:// if etcd uses TLS on this endpoint, and http:// otherwise";
 
     /** What to say of a failed connection. @param sign of it, as a regular expression @param words with what was found for %s */
     private record Cause(String sign, String words) {}
@@ -35,7 +34,7 @@ final class EtcdErrors {
                     "the TLS handshake failed" + SCHEME_HINT),
             new Cause(
                     "unable to find valid certification path",
-                    "its certificate is not signed by a CA that is trusted here: give --cacert"),
+                    "its certificate is not signed by a trusted CA; specify --cacert"),
             // The record of a TLS alert begins so.
             new Cause("(frame was not SETTINGS|Unexpected HTTP/1.x request).*1503", BROKEN_OFF + SCHEME_HINT),
             // Such as a proxy's page.
@@ -46,11 +45,11 @@ final class EtcdErrors {
             // The alerts that Go's TLS sends where it does not take a client certificate.
             new Cause(
                     "Received fatal alert: (certificate_\\w+|bad_certificate|unsupported_certificate|unknown_ca|decrypt_error)",
-                    "it refuses the client certificate (%s): give --cert and --key, not expired, signed by its trusted CA and"
-                            + " with clientAuth in the extended key usage"),
+                    "it rejects the client certificate (%s); --cert must not be expired, must be signed by a CA that etcd"
+                            + " trusts, and must have clientAuth in its extended key usage"),
             new Cause(
                     "Not(Before|After): .*",
-                    "its certificate, or that of its CA, has expired or is not valid yet (%s)"),
+                    "its certificate or its CA certificate has expired or is not valid yet (%s)"),
             new Cause("Network closed for unknown reason", BROKEN_OFF),
             new Cause("UnknownHostException|UnresolvedAddressException", "unknown host"));
 
@@ -78,7 +77,12 @@ final class EtcdErrors {
 
     /** Whether a member cannot serve now, while another may: nothing has been done. Space all of them lack together. */
     static boolean isUnable(String words) {
-        return words.matches("etcdserver: .*(not supported for learner|no leader|corrupt cluster|not capable).*");
+        return head(words).matches("etcdserver: .*(not supported for learner|no leader|corrupt cluster|not capable).*");
+    }
+
+    /** Returns the start of a text from a server, which bounds the time for matching it. */
+    private static String head(String text) {
+        return text.substring(0, Math.min(text.length(), 2_000));
     }
 
     /** What a status says to a person: etcd's words, or why there is no connection. */
@@ -94,8 +98,9 @@ final class EtcdErrors {
         while (root != null && root.getCause() != null && !(root instanceof CallFailure)) {
             root = root.getCause();
         }
+        String evidence = head(description) + " " + head(String.valueOf(root));
         for (Cause cause : CAUSES) {
-            Matcher found = Pattern.compile(cause.sign).matcher(description + " " + root);
+            Matcher found = Pattern.compile(cause.sign).matcher(evidence);
             if (found.find()) {
                 return cause.words.formatted(found.group());
             }
@@ -121,7 +126,8 @@ final class EtcdErrors {
         }
         Status status = status(problem);
         if (status.getCause() == problem) {
-            return new RollcallException(ExitCode.SOFTWARE, "internal error: asking etcd failed: " + problem, problem);
+            return new RollcallException(
+                    ExitCode.SOFTWARE, "internal error: the request to etcd failed: " + problem, problem);
         }
         CallFailure call = find(problem, CallFailure.class);
         String words = call == null ? words(status) : call.getMessage();
@@ -137,7 +143,7 @@ final class EtcdErrors {
                 };
         return isTransport
                 ? new RollcallException(ExitCode.UNAVAILABLE, etcd + " cannot be reached: " + words, problem)
-                : new RollcallException(exit(status.getCode(), words), etcd + " says: " + words, problem);
+                : new RollcallException(exit(status.getCode(), words), etcd + " returned an error: " + words, problem);
     }
 
     /** What gRPC, jetcd or the JDK have of a failed call; the problem itself is the cause where they have nothing. */

@@ -28,16 +28,23 @@ public final class EtcdOptions extends OptionGroup {
             description = "etcd's client URLs (default: ETCDCTL_ENDPOINTS, ETCD_HOST, else " + DEFAULT + ").")
     private List<String> endpoints = new ArrayList<>();
 
+    /** The original lbManager has this name for {@code --endpoints}. */
+    @Option(names = "--etcd-host", paramLabel = "URL", split = ",", hidden = true)
+    private List<String> hosts = new ArrayList<>();
+
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "Trust these CAs for etcd (default: ETCDCTL_CACERT).")
+            description = "CA certificates that verify etcd's certificate (default: ETCDCTL_CACERT).")
     private Path cacert;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate for etcd (default: ETCDCTL_CERT).")
     private Path cert;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "The certificate's key (default: ETCDCTL_KEY).")
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "Private key of the client certificate (default: ETCDCTL_KEY).")
     private Path key;
 
     @Option(
@@ -48,7 +55,7 @@ public final class EtcdOptions extends OptionGroup {
 
     /** The endpoints, as URLs with a scheme: https where none is given and there is a certificate or a CA. */
     public List<URI> endpoints() {
-        if (!endpoints.isEmpty()) {
+        if (!endpoints.isEmpty() || !hosts.isEmpty()) {
             return endpointsOfOption();
         }
         String source = variable("ETCDCTL_ENDPOINTS") != null ? "ETCDCTL_ENDPOINTS" : "ETCD_HOST";
@@ -58,20 +65,21 @@ public final class EtcdOptions extends OptionGroup {
 
     /** Those that {@code --endpoints} names, whatever variables say; none without it. */
     public List<URI> endpointsOfOption() {
-        return endpoints.stream().map(text -> url("--endpoints", text)).toList();
+        return Stream.concat(
+                        endpoints.stream().map(text -> url("--endpoints", text)),
+                        hosts.stream().map(text -> url("-etcd-host", text)))
+                .toList();
     }
 
     private URI url(String source, String given) {
         String text = given.strip();
         String scheme = trust() == null && certificate() == null ? "http://" : "https://";
-        check(
-                !text.contains("@"),
-                source + " has a user or a password in a URL: give them by --user and ETCDCTL_PASSWORD");
+        check(!text.contains("@"), source + " has a user or a password in a URL; use --user and ETCDCTL_PASSWORD");
         try {
             URI url = URI.create(text.contains("://") ? text : scheme + text);
             if (url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
                 throw usage(source + " has '" + text
-                        + "': a host name has no '_'; give another name of it, or its address");
+                        + "': a host name cannot contain '_'; use another name or the IP address");
             }
             boolean isHttp = url.getHost() != null && url.getScheme().matches("https?");
             if (isHttp && url.getPort() == -1) {
@@ -94,7 +102,7 @@ public final class EtcdOptions extends OptionGroup {
     /** The client certificate's file, or null; given together with {@link #key()} or not at all. */
     public Path certificate() {
         Path certificate = file(cert, "ETCDCTL_CERT");
-        check((certificate == null) == (key() == null), "--cert and --key go together");
+        check((certificate == null) == (key() == null), "--cert and --key must be specified together");
         return certificate;
     }
 
@@ -105,7 +113,7 @@ public final class EtcdOptions extends OptionGroup {
 
     /** Name and password, or null where etcd wants none. */
     public PasswordAuthentication login() {
-        check(user == null || !user.contains(":"), "--user takes a name only: give the password in ETCDCTL_PASSWORD");
+        check(user == null || !user.contains(":"), "--user takes a name only; set the password in ETCDCTL_PASSWORD");
         String from = user != null ? user : variable("ETCDCTL_USER");
         if (from == null) {
             return null;

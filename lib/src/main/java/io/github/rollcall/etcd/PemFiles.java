@@ -5,14 +5,13 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TextFiles;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -39,12 +38,29 @@ import javax.net.ssl.SSLException;
  * connection reads them. Thread-safe.
  */
 public final class PemFiles {
-    /** PKCS#8, and the older PKCS#1 and SEC 1, which openssl still writes; the text may begin with headers. */
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN ((?:RSA|EC|ENCRYPTED) )?PRIVATE KEY-----(.+?)-----END", Pattern.DOTALL);
+    /** Matches the start of a key in PKCS#8, or in the older PKCS#1 and SEC 1 formats that openssl still writes. */
+    private static final Pattern KEY = Pattern.compile("-----BEGIN ((?:RSA |EC |ENCRYPTED )?PRIVATE KEY)-----");
 
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----(.+?)-----END", Pattern.DOTALL);
+    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN (CERTIFICATE)-----");
+
+    /** A distribution's bundle of all public CAs has less than 1 MiB. */
+    private static final int LARGEST_FILE = 4 * 1024 * 1024;
+
+    private static final int LARGEST_BLOCK = 128 * 1024;
+
+    /** The text between a BEGIN line and the next END line. */
+    private record Block(String label, String body) {
+        /** Decodes the body. It rejects an indefinite length, which is not DER and which the JDK parses recursively. */
+        byte[] der() {
+            byte[] der = body.length() > LARGEST_BLOCK
+                    ? new byte[0]
+                    : Base64.getMimeDecoder().decode(body);
+            if (der.length < 2 || der[0] != 0x30 || der[1] == (byte) 0x80) {
+                throw new IllegalArgumentException("not a DER sequence of at most 96 KiB");
+            }
+            return der;
+        }
+    }
 
     /** How a key of each algorithm signs, where that is not called as the algorithm is. */
     private static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA");
@@ -118,35 +134,36 @@ public final class PemFiles {
     /** As etcd's own tools do, it takes the certificates and skips whatever else is in the file, such as a key. */
     private static List<X509Certificate> certificates(Path file) {
         List<X509Certificate> found = new ArrayList<>();
-        Matcher pem = CERTIFICATE.matcher(read(file));
-        while (pem.find()) {
+        for (Block block : blocks(file, CERTIFICATE)) {
             try {
-                byte[] der = Base64.getMimeDecoder().decode(pem.group(1));
+                byte[] der = block.der();
                 found.add((X509Certificate)
                         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der)));
             } catch (CertificateException | IllegalArgumentException e) {
-                throw new RollcallException(ExitCode.CONFIG, file + " holds a damaged certificate", e);
+                throw new RollcallException(ExitCode.CONFIG, file + " contains a damaged certificate", e);
             }
         }
         if (found.isEmpty()) {
-            throw new RollcallException(ExitCode.CONFIG, file + " holds no certificate: expected PEM");
+            throw new RollcallException(ExitCode.CONFIG, file + " contains no certificate: expected PEM");
         }
         return found;
     }
 
     /** @param publicKey the certificate's: two files that are being replaced one after the other are no pair in between */
     private static PrivateKey privateKey(Path file, PublicKey publicKey) throws GeneralSecurityException {
-        Matcher pem = KEY.matcher(read(file));
-        if (!pem.find()) {
-            throw new RollcallException(ExitCode.CONFIG, file + " holds no private key: expected PEM");
+        List<Block> blocks = blocks(file, KEY);
+        if (blocks.isEmpty()) {
+            throw new RollcallException(ExitCode.CONFIG, file + " contains no private key: expected PEM");
         }
-        if (pem.group().contains("ENCRYPTED")) {
+        Block block = blocks.get(0);
+        if (block.label().startsWith("ENCRYPTED") || block.body().contains(",ENCRYPTED")) {
             throw new RollcallException(
-                    ExitCode.CONFIG, file + " holds an encrypted key: decrypt it with openssl pkey -in " + file);
+                    ExitCode.CONFIG, file + " contains an encrypted key: decrypt it with openssl pkey -in " + file);
         }
-        byte[] der = Base64.getMimeDecoder().decode(pem.group(2));
+        byte[] der = block.der();
         PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm())
-                .generatePrivate(new PKCS8EncodedKeySpec(pem.group(1) == null ? der : pkcs8(der, publicKey)));
+                .generatePrivate(
+                        new PKCS8EncodedKeySpec(block.label().equals("PRIVATE KEY") ? der : pkcs8(der, publicKey)));
         Signature signature = Signature.getInstance(SIGNATURES.getOrDefault(key.getAlgorithm(), key.getAlgorithm()));
         signature.initSign(key);
         signature.update((byte) 1);
@@ -178,10 +195,26 @@ public final class PemFiles {
         return Bytes.concat(new byte[] {(byte) tag}, length, content);
     }
 
+    /** Finds the blocks in one pass over the file. Any text may stand between them. */
+    private static List<Block> blocks(Path file, Pattern begin) {
+        String text = read(file);
+        List<Block> blocks = new ArrayList<>();
+        Matcher start = begin.matcher(text);
+        int end = 0;
+        while (end >= 0 && start.find(end)) {
+            end = text.indexOf("-----END", start.end());
+            if (end >= 0) {
+                blocks.add(new Block(start.group(1), text.substring(start.end(), end)));
+            }
+        }
+        return blocks;
+    }
+
     private static String read(Path file) {
         try {
-            // Around what is in base64, which is ASCII, anything may stand.
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
+            return TextFiles.decode(TextFiles.readBytes(file, LARGEST_FILE));
+        } catch (RollcallException tooLarge) {
+            throw new RollcallException(ExitCode.CONFIG, tooLarge.getMessage(), tooLarge);
         } catch (IOException e) {
             throw new RollcallException(ExitCode.CONFIG, "cannot read " + file + ": " + RollcallException.reason(e), e);
         }

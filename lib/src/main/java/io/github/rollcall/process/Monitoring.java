@@ -1,10 +1,9 @@
 package io.github.rollcall.process;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.MissingDependency;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -93,37 +92,12 @@ public final class Monitoring implements AutoCloseable {
             return;
         }
         try {
-            Datagram.send(socket, message.getBytes(StandardCharsets.UTF_8));
+            SystemdSocket.send(socket, message.getBytes(StandardCharsets.UTF_8));
             outage.recovered();
-        } catch (LastErrorException | LinkageError e) {
-            String sentence = "notification failed: NOTIFY_SOCKET=" + socket + ": " + e.getMessage();
+        } catch (IOException | LinkageError e) {
+            String reason = MissingDependency.explain(e).orElse(e.getMessage());
+            String sentence = "notification failed: NOTIFY_SOCKET=" + socket + ": " + reason;
             outage.failed(new RollcallException(ExitCode.UNAVAILABLE, sentence, e), null);
-        }
-    }
-
-    /** The calls of the C library that it takes; the JDK has no datagram sockets of the AF_UNIX family. */
-    private static final class Datagram {
-        private static final int AF_UNIX = 1;
-        private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
-        private static final int MSG_NOSIGNAL = 0x4000;
-        private static final int SOCKET;
-
-        static {
-            Native.register(Datagram.class, "c");
-            SOCKET = socket(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0);
-        }
-
-        private static native int socket(int domain, int type, int protocol) throws LastErrorException;
-
-        private static native long sendto(
-                int fd, byte[] data, long length, int flags, byte[] address, int addressLength)
-                throws LastErrorException;
-
-        static void send(String path, byte[] message) {
-            // unix(7): the family, then the path; one that is abstract begins with a null byte, others end with one.
-            String name = path.startsWith("@") ? path.replaceFirst("@", "\0") : path + "\0";
-            byte[] address = ("\1\0" + name).getBytes(StandardCharsets.UTF_8);
-            sendto(SOCKET, message, message.length, MSG_NOSIGNAL, address, address.length);
         }
     }
 }

@@ -24,8 +24,7 @@ public final class MonitoringOptions extends OptionGroup {
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
-            description =
-                    "Serve a page for people at /, and /status.json, /metrics (Prometheus), /healthz and /readyz.")
+            description = "Serve the status page at /, and /status.json, /metrics (Prometheus), /healthz and /readyz.")
     void setHttp(String hostPort) {
         Matcher m = HOST_PORT.matcher(hostPort);
         check(

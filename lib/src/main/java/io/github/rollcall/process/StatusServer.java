@@ -6,9 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Tool;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -18,11 +16,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * What a daemon serves over HTTP: the page at {@code /}, what renews it at {@code /events} (server-sent events), {@code
@@ -44,13 +42,25 @@ final class StatusServer implements AutoCloseable {
                     (level, type, c) -> new JsonPrimitive(level.name().toLowerCase(Locale.ROOT)))
             .create();
 
+    /**
+     * The JDK's server is configured by system properties, which it reads at its first use. Times are in seconds. It
+     * closes connections beyond the limit as soon as it has accepted them.
+     */
+    private static final Map<String, String> JDK_LIMITS = Map.of(
+            "jdk.httpserver.maxConnections", "1000",
+            "sun.net.httpserver.maxReqHeaderSize", "65536",
+            "sun.net.httpserver.maxReqTime", "10",
+            "sun.net.httpserver.maxRspTime", "120");
+
+    private record Response(int code, String type, String text) {}
+
     private final Log log = Log.of("http");
     private final String tool;
     private final Monitored daemon;
     private final Metrics metrics;
     private final StatusPage page = new StatusPage();
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("http"));
+    private final RequestThreads threads = new RequestThreads();
 
     // What events show; guarded by this.
 
@@ -64,16 +74,15 @@ final class StatusServer implements AutoCloseable {
         this.tool = tool;
         this.daemon = daemon;
         metrics = new Metrics(tool, daemon);
-        // A client that connects and sends nothing is not to hold a thread for good. Seconds; read at the first use.
-        System.setProperty("sun.net.httpserver.maxReqTime", "10");
+        JDK_LIMITS.forEach(System.getProperties()::putIfAbsent);
         server = HttpServer.create(address, 0);
         server.setExecutor(threads);
         serve("/", this::page);
-        serve("/events", x -> send(x, 200, "text/event-stream", event(x)));
-        serve("/status.json", x -> send(x, 200, "application/json", json() + "\n"));
-        serve("/metrics", x -> send(x, 200, PrometheusTextFormatWriter.CONTENT_TYPE, metrics.text()));
-        serve("/healthz", x -> send(x, 200, TEXT, "ok\n"));
-        serve("/readyz", this::readiness);
+        serve("/events", x -> new Response(200, "text/event-stream", event(x)));
+        serve("/status.json", x -> new Response(200, "application/json", json() + "\n"));
+        serve("/metrics", x -> new Response(200, PrometheusTextFormatWriter.CONTENT_TYPE, metrics.text()));
+        serve("/healthz", x -> new Response(200, TEXT, "ok\n"));
+        serve("/readyz", x -> readiness());
         server.start();
         log.info("listening", "address", address());
     }
@@ -86,34 +95,34 @@ final class StatusServer implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
-        threads.shutdownNow();
+        threads.close();
     }
 
-    private void serve(String path, HttpHandler handler) {
+    private void serve(String path, Function<HttpExchange, Response> handler) {
         server.createContext(path, x -> {
             try (x) {
                 if (!x.getRequestMethod().matches("GET|HEAD")) {
                     x.getResponseHeaders().set("Allow", "GET, HEAD");
-                    send(x, 405, TEXT, "this page changes nothing: only GET\n");
+                    send(x, new Response(405, TEXT, "method not allowed: use GET or HEAD\n"));
                 } else if (!List.of(path, path + "/").contains(x.getRequestURI().getPath())) {
-                    // The server gives a path all that begin with it.
-                    send(x, 404, TEXT, "not found\n");
+                    // The JDK passes on every request whose path starts with this one.
+                    send(x, new Response(404, TEXT, "not found\n"));
                 } else {
-                    handler.handle(x);
+                    send(x, threads.withoutClient(() -> handler.apply(x)));
                 }
             } catch (RuntimeException | Error e) {
-                // Also memory that a page is too large for: a question ends no tool.
+                // A request must never stop the tool, even if the page is too large for the heap.
                 log.warn("internal error: " + e, "path", path);
                 log.trace(e);
             }
         });
     }
 
-    private void page(HttpExchange x) throws IOException {
+    private Response page(HttpExchange x) {
         String nonce = UUID.randomUUID().toString();
         x.getResponseHeaders().set("Content-Security-Policy", StatusPage.contentSecurityPolicy(nonce));
         Status now = daemon.status();
-        send(x, 200, HTML, page.page(tool, now, daemon.summary(now), nonce));
+        return new Response(200, HTML, page.page(tool, now, daemon.summary(now), nonce));
     }
 
     private String json() {
@@ -125,9 +134,9 @@ final class StatusServer implements AutoCloseable {
         return JSON.toJson(all);
     }
 
-    private void readiness(HttpExchange x) throws IOException {
+    private Response readiness() {
         String why = daemon.notReadyBecause();
-        send(x, why == null ? 200 : 503, TEXT, (why == null ? "ok" : why) + "\n");
+        return new Response(why == null ? 200 : 503, TEXT, (why == null ? "ok" : why) + "\n");
     }
 
     /**
@@ -149,13 +158,13 @@ final class StatusServer implements AutoCloseable {
         return "retry: 1000\nid: " + id + "\ndata: " + (isNews ? content : "") + "\n\n";
     }
 
-    private static void send(HttpExchange x, int code, String type, String text) throws IOException {
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        x.getResponseHeaders().set("Content-Type", type);
+    private static void send(HttpExchange x, Response response) throws IOException {
+        byte[] body = response.text().getBytes(StandardCharsets.UTF_8);
+        x.getResponseHeaders().set("Content-Type", response.type());
         x.getResponseHeaders().set("Cache-Control", "no-store");
         x.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
         boolean isHead = x.getRequestMethod().equals("HEAD");
-        x.sendResponseHeaders(code, isHead ? -1 : body.length);
+        x.sendResponseHeaders(response.code(), isHead ? -1 : body.length);
         if (!isHead) {
             x.getResponseBody().write(body);
         }

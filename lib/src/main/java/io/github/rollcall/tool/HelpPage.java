@@ -1,6 +1,9 @@
 package io.github.rollcall.tool;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,6 +30,26 @@ final class HelpPage extends Help {
         return list(own) + groups;
     }
 
+    @Override
+    public String footerHeading(Object... parameters) {
+        return hasExample() ? super.footerHeading(parameters) : "";
+    }
+
+    @Override
+    public String footer(Object... parameters) {
+        return hasExample() ? super.footer(parameters) : "";
+    }
+
+    /** picocli gives a command without a footer the footer of one of its mixins, which is a list of variables. */
+    private boolean hasExample() {
+        String[] footer = commandSpec().usageMessage().footer();
+        return footer.length > 0
+                && commandSpec().mixins().values().stream()
+                        .filter(mixin ->
+                                !mixin.usageMessage().optionListHeading().isEmpty())
+                        .noneMatch(mixin -> Arrays.equals(mixin.usageMessage().footer(), footer));
+    }
+
     private String group(CommandSpec mixin) {
         // As the command has them: it may give a group's option another default.
         List<OptionSpec> options = mixin.options().stream()
@@ -40,7 +63,21 @@ final class HelpPage extends Help {
 
     private String list(List<OptionSpec> options) {
         Layout layout = createDefaultLayout();
-        layout.addOptions(options, createDefaultParamLabelRenderer());
+        layout.addOptions(inStableOrder(options), createDefaultParamLabelRenderer());
         return layout.toString();
+    }
+
+    /** The JVM lists fields as declared, but methods in any order. Those are sorted by {@code order}, then by name. */
+    private static List<OptionSpec> inStableOrder(List<OptionSpec> options) {
+        List<OptionSpec> sorted = new ArrayList<>(options);
+        int start = 0;
+        for (int end = 0; end <= sorted.size(); end++) {
+            if (end == sorted.size() || !(sorted.get(end).userObject() instanceof Method)) {
+                sorted.subList(start, end)
+                        .sort(Comparator.comparingInt(OptionSpec::order).thenComparing(OptionSpec::longestName));
+                start = end + 1;
+            }
+        }
+        return sorted;
     }
 }

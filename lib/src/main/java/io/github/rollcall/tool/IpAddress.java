@@ -12,7 +12,7 @@ public final class IpAddress {
     private static final String BYTE = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
 
     private static final Pattern V4 = Pattern.compile(BYTE + "(\\." + BYTE + "){3}");
-    private static final Pattern V6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+    private static final Pattern V6 = Pattern.compile("[0-9a-fA-F]*+:[0-9a-fA-F:.]{1,44}");
     private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
 
     private IpAddress() {}

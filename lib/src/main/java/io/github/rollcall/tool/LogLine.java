@@ -9,7 +9,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.logging.Level;
-import java.util.regex.Pattern;
 
 /** A line of the log. Immutable. */
 record LogLine(
@@ -23,12 +22,6 @@ record LogLine(
     /** Always with milliseconds, which {@link Instant#toString} leaves out where they are 0. */
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
-
-    /** With C1: some terminals take commands from these, too. */
-    private static final String CONTROL = "\\p{IsControl}\\u2028\\u2029";
-
-    private static final Pattern PLAIN = Pattern.compile("[^\\s\"=" + CONTROL + "]+");
-    private static final Pattern CONTROLS = Pattern.compile("\\s*[" + CONTROL + "]+\\s*");
 
     /** A line of now. @param details keys and values in turn; what is null is left out */
     static LogLine of(Log.Format format, Level level, String subject, String event, Object... details) {
@@ -56,8 +49,9 @@ record LogLine(
     /** The line, ended; of at most 2 KiB, but for stack traces, a developer's lines. */
     @Override
     public String toString() {
-        String line = whole();
         boolean isLimited = level.intValue() >= Level.FINE.intValue();
+        // Cutting first keeps a huge value from being escaped and copied in full.
+        String line = (isLimited ? shortened(MOST_BYTES) : this).whole();
         for (int most = MOST_OF_A_VALUE; isLimited && isTooLong(line) && most > 0; most /= 2) {
             line = shortened(most).whole();
         }
@@ -73,11 +67,11 @@ record LogLine(
     }
 
     private String text() {
-        StringBuilder line = new StringBuilder(oneLine(subject)).append(": ");
+        StringBuilder line = new StringBuilder(Printable.escape(subject)).append(": ");
         if (level.intValue() >= Level.WARNING.intValue()) {
             line.append(levelName()).append(": ");
         }
-        line.append(oneLine(event));
+        line.append(Printable.escape(event));
         details.forEach((key, value) -> line.append(' ').append(key).append('=').append(quoted(value)));
         return line.toString();
     }
@@ -98,13 +92,10 @@ record LogLine(
     }
 
     private static String quoted(String value) {
-        return PLAIN.matcher(value).matches()
-                ? value
-                : '"' + oneLine(value).replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-    }
-
-    /** What others send us must not be able to write lines of its own. */
-    private static String oneLine(String text) {
-        return CONTROLS.matcher(text).replaceAll(" ");
+        String escaped = Printable.escape(value.replace("\\", "\\\\").replace("\"", "\\\""));
+        boolean isPlain = !value.isEmpty()
+                && value.chars().noneMatch(c -> c == ' ' || c == '"' || c == '=')
+                && Printable.escape(value).equals(value);
+        return isPlain ? value : '"' + escaped + '"';
     }
 }

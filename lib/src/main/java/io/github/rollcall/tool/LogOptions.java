@@ -13,7 +13,7 @@ public final class LogOptions {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Log more; -vv for developers, with stack traces.")
+            description = "Log more detail; -vv adds stack traces.")
     private boolean[] verbose = {};
 
     @Option(names = "-q", description = "Log warnings and errors only.")
@@ -23,7 +23,7 @@ public final class LogOptions {
             names = "--log-format",
             paramLabel = "text|json",
             defaultValue = "text",
-            description = "One line an event, or one JSON object (default: ${DEFAULT-VALUE}).")
+            description = "Log each event as a line of text or as a JSON object (default: ${DEFAULT-VALUE}).")
     private Log.Format format;
 
     private LogOptions(Level... levels) {

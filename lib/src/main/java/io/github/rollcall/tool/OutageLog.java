@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
  * numbers and ids. Thread-safe.
  */
 public final class OutageLog {
-    private static final Pattern VARYING = Pattern.compile("[0-9a-fA-F-]*\\d[0-9a-fA-F-]*");
+    /** Matches a number or an id. It starts only at the start of a run of such characters, so it takes linear time. */
+    private static final Pattern VARYING = Pattern.compile("(?<![0-9a-fA-F-])[a-fA-F-]*+\\d[0-9a-fA-F-]*+");
 
     private final Log log;
     private RollcallException current;
@@ -45,7 +46,7 @@ public final class OutageLog {
         if (current != null) {
             current = null;
             failures = 0;
-            log.info("works again");
+            log.info("recovered");
         }
     }
 

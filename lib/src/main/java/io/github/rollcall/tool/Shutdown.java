@@ -101,7 +101,7 @@ public final class Shutdown {
         if (isFirst) {
             request("SIG" + name);
         } else {
-            log.warn("second signal, ending at once", "signal", name);
+            log.warn("second signal, exiting immediately", "signal", name);
             last.forEach(Runnable::run);
             halt.accept(codeOf(name));
         }
@@ -139,7 +139,7 @@ public final class Shutdown {
     /** Asks for the end because a part has failed. @param why a RuntimeException or an Error; the first counts */
     public void fail(Throwable why) {
         failure.compareAndSet(null, why);
-        request(why instanceof RollcallException ? "a service cannot be used" : "internal error");
+        request(why instanceof RollcallException ? "a required service failed" : "internal error");
     }
 
     /** Throws what the first part that failed has failed by, if one has. */

@@ -12,8 +12,8 @@ public final class StartupPatience {
             names = "--startup-patience",
             paramLabel = "DURATION",
             defaultValue = "2m",
-            description = "How long after the start a refusal, or a load balancer or group that does not exist, is"
-                    + " retried (default: ${DEFAULT-VALUE}).")
+            description = "How long after the start to retry if access is denied, or if a load balancer or group does"
+                    + " not exist (default: ${DEFAULT-VALUE}).")
     private Duration patience = Duration.ofMinutes(2);
 
     /** The two minutes of the default. */

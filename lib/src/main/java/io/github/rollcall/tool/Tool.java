@@ -5,21 +5,19 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * What running any of the tools means: options by picocli, one sentence for an error, and the exit codes of
@@ -35,14 +33,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footerHeading = "%nExample:%n",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done; a daemon also when a signal stopped it",
-            "64:usage: unknown option, malformed value",
-            "65:what was read is malformed (a key, a file)",
-            "69:a service cannot be reached: AWS, etcd, Docker, metadata",
+            "0:success, or a daemon was stopped by a signal",
+            "64:usage error: unknown option or invalid value",
+            "65:malformed data, such as a key or a file",
+            "69:a service is unreachable: AWS, etcd, Docker or the metadata service",
             "70:internal error",
-            "75:try again: throttled, a deadline passed, or stopped before the end",
-            "77:refused: credentials, IAM, etcd's auth",
-            "78:configuration: no such load balancer, group, or what is there does not fit"
+            "75:temporary failure: throttled, timed out or interrupted",
+            "77:access denied: credentials, IAM or etcd authentication",
+            "78:configuration error, such as a load balancer that does not exist"
         })
 public abstract class Tool extends OptionGroup implements Callable<Integer> {
     /** The label of a parameter that is a command line to run, and takes all that comes after it. */
@@ -80,7 +78,8 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
         Shutdown shutdown = Shutdown.ofProcess();
-        String name = tool.getClass().getAnnotation(Command.class).name();
+        Command annotation = tool.getClass().getAnnotation(Command.class);
+        String name = annotation == null ? tool.getClass().getName() : annotation.name();
         // The JDK would write a stack trace, also amid lines of JSON.
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
             try {
@@ -99,7 +98,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
             Log.of(name).error(garbled.getMessage());
             code = garbled.exit();
         } catch (RuntimeException | Error e) {
-            internalError(Log.of(name), e);
+            code = internalError(Log.of(name), e);
         } finally {
             // Also where there was no memory left for that.
             System.out.flush();
@@ -112,19 +111,21 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         Log.configure(Log.Format.text, Level.INFO);
         CommandLine line = new CommandLine(tool.commandFor(args));
         CommandSpec command = line.getCommandSpec();
-        give(command, Map.copyOf(environment), shutdown);
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.replaceAll((name, value) -> Arguments.withoutCarriageReturn(value));
+        give(command, Map.copyOf(variables), shutdown);
         return line.setHelpFactory(HelpPage::new)
                 .registerConverter(Duration.class, Tool::duration)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 // What comes after a command's first word is the command's own.
-                .setStopAtPositional(command.positionalParameters().stream()
-                        .anyMatch(parameter -> parameter.paramLabel().endsWith(COMMAND)))
+                .setStopAtPositional(Arguments.commandIndex(command).isPresent())
                 // A command's own @arguments are its own.
                 .setExpandAtFiles(false)
                 .setExecutionStrategy(Tool::execute)
-                .setParameterExceptionHandler((mistake, all) -> misused(mistake))
+                .setParameterExceptionHandler(
+                        (mistake, all) -> misused(mistake.getCommandLine(), UsageErrors.describe(mistake, all)))
                 .setExecutionExceptionHandler((thrown, failed, parsed) -> failed(thrown, failed))
-                .execute(Subcommands.arrange(command, args));
+                .execute(Subcommands.arrange(command, Arguments.ofTool(command).normalize(args)));
     }
 
     /**
@@ -137,15 +138,25 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
 
     private static void give(CommandSpec command, Map<String, String> environment, Shutdown shutdown) {
         command.mixins().values().forEach(mixin -> give(mixin, environment, shutdown));
-        command.subcommands().values().forEach(sub -> give(sub.getCommandSpec(), environment, shutdown));
         if (command.userObject() instanceof Tool tool) {
             tool.shutdown = shutdown;
-            String build = build().replace("+", ", commit ");
-            command.version(command.root().name() + " " + build + ", Java " + System.getProperty("java.version"));
+            if (command.versionProvider() == null && command.version().length == 0) {
+                command.version(
+                        command.parent() == null
+                                ? new String[] {libraryVersion(command)}
+                                : command.root().version());
+            }
         }
+        command.subcommands().values().forEach(sub -> give(sub.getCommandSpec(), environment, shutdown));
         if (command.userObject() instanceof OptionGroup options) {
             options.readEnvironment(environment);
         }
+    }
+
+    /** Returns the output of {@code --version} for a tool whose {@code @Command} declares no version of its own. */
+    private static String libraryVersion(CommandSpec command) {
+        return command.name() + " " + build().replace("+", ", commit ") + ", Java "
+                + System.getProperty("java.version");
     }
 
     /** From now on signals ask for an orderly end, in place of ending the process. @return what to ask and to wait with */
@@ -183,23 +194,8 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         }
     }
 
-    private static int misused(ParameterException e) {
-        CommandSpec command = e.getCommandLine().getCommandSpec();
-        // An option's setter may have refused its value.
-        String message = e.getCause() instanceof RollcallException refusal ? refusal.getMessage() : e.getMessage();
-        // picocli names an option by its longest name only, which may not be the one that was typed.
-        for (OptionSpec option : command.options()) {
-            message =
-                    message.replace("'" + option.longestName() + "'", "'" + String.join("', '", option.names()) + "'");
-        }
-        if (e instanceof UnmatchedArgumentException unmatched) {
-            // A mistyped command is taken for an argument of the first one.
-            CommandSpec named = unmatched.isUnknownOption() ? command : command.root();
-            Set<String> commands = named.subcommands().keySet();
-            message += commands.isEmpty() ? "" : ": expected one of " + String.join(", ", commands);
-            List<String> close = unmatched.getSuggestions();
-            message += close.isEmpty() ? "" : "; did you mean " + String.join(" or ", close) + "?";
-        }
+    private static int misused(CommandLine line, String message) {
+        CommandSpec command = line.getCommandSpec();
         Log.of(command.root().name()).error(message + "; try '" + command.qualifiedName() + " --help'");
         return ExitCode.USAGE;
     }
@@ -211,13 +207,17 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         }
         log.trace(e);
         if (failure.exit() == ExitCode.USAGE) {
-            return misused(new ParameterException(command, failure.getMessage()));
+            return misused(command, failure.getMessage());
         }
         log.error(failure.getMessage());
         return failure.exit();
     }
 
-    /** Reports what must not happen: a fault of ours, or memory that runs out. @return the exit code */
+    /**
+     * Logs an unexpected error: a defect, a lack of memory, or an optional dependency that the script does not declare.
+     *
+     * @return the exit code
+     */
     public static int internalError(Log log, Throwable e) {
         Throwable root = e;
         while (root.getCause() != null) {
@@ -233,7 +233,12 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
             return ExitCode.SOFTWARE;
         }
         log.trace(e);
-        log.error("internal error: " + e + (Log.isTracing() ? "" : "; -vv shows where"));
+        Optional<String> missing = MissingDependency.explain(e);
+        if (missing.isPresent()) {
+            log.error(missing.get());
+            return ExitCode.CONFIG;
+        }
+        log.error("internal error: " + e + (Log.isTracing() ? "" : "; run with -vv for a stack trace"));
         return ExitCode.SOFTWARE;
     }
 

@@ -24,7 +24,7 @@ class EtcdErrorsTest {
                 .withCause(new SSLHandshakeException("Received fatal alert: " + alert));
 
         assertThat(EtcdErrors.words(status))
-                .startsWith("it refuses the client certificate (Received fatal alert: " + alert + "): give --cert");
+                .startsWith("it rejects the client certificate (Received fatal alert: " + alert + "); --cert must");
     }
 
     @Test
@@ -33,7 +33,7 @@ class EtcdErrorsTest {
         expired.initCause(new CertificateExpiredException("NotAfter: Thu Jan 01 00:00:00 UTC 2026"));
 
         assertThat(EtcdErrors.words(Status.UNAVAILABLE.withCause(expired)))
-                .isEqualTo("its certificate, or that of its CA, has expired or is not valid yet"
+                .isEqualTo("its certificate or its CA certificate has expired or is not valid yet"
                         + " (NotAfter: Thu Jan 01 00:00:00 UTC 2026)");
     }
 
@@ -49,7 +49,8 @@ class EtcdErrorsTest {
         RollcallException failure = EtcdErrors.of(page.asRuntimeException(), "http://e:2379", Duration.ofSeconds(5));
 
         assertThat(failure.exit()).isEqualTo(ExitCode.UNAVAILABLE);
-        assertThat(failure).hasMessage("etcd at http://e:2379 cannot be reached: what answers is not etcd's v3 API");
+        assertThat(failure)
+                .hasMessage("etcd at http://e:2379 cannot be reached: the response is not from etcd's v3 API");
     }
 
     @Test
@@ -58,7 +59,7 @@ class EtcdErrorsTest {
 
         RollcallException failure = EtcdErrors.of(late.asRuntimeException(), "http://e:2379", Duration.ofSeconds(5));
 
-        assertThat(failure).hasMessage("etcd at http://e:2379 did not answer in 5s");
+        assertThat(failure).hasMessage("etcd at http://e:2379 did not respond within 5s");
         assertThat(EtcdConnection.hasTimedOut(failure)).isTrue();
     }
 }

@@ -138,7 +138,7 @@ class PemFilesTest {
                 catchThrowableOfType(RollcallException.class, () -> PemFiles.sslContext(file, null, null));
 
         assertThat(refused.exit()).isEqualTo(ExitCode.CONFIG);
-        assertThat(refused).hasMessageMatching(file + " holds (no|a damaged) certificate.*");
+        assertThat(refused).hasMessageMatching(file + " contains (no|a damaged) certificate.*");
     }
 
     @Test
@@ -148,6 +148,6 @@ class PemFilesTest {
         Files.writeString(key, "hello");
 
         assertThat(catchThrowableOfType(RollcallException.class, () -> PemFiles.sslContext(null, cert, key)))
-                .hasMessageContaining(key + " holds no private key");
+                .hasMessageContaining(key + " contains no private key");
     }
 }

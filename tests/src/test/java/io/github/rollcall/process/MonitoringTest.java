@@ -40,7 +40,7 @@ class MonitoringTest {
 
         try (NotifySocket systemd = new NotifySocket(folder)) {
             await().until(() -> systemd.said().contains("READY=1"));
-            run.says("systemd: works again").signal("TERM").exit();
+            run.says("systemd: recovered").signal("TERM").exit();
         }
 
         assertThat(run.count("notification failed")).isOne();

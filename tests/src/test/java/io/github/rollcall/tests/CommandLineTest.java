@@ -52,19 +52,19 @@ class CommandLineTest {
             etcd-presence --all --interval 10ms                 | --interval is less than 1s
             etcd-presence --all --endpoints http://a            | --endpoints has 'http://a' without a port: etcd's client port is usually 2379
             etcd-presence --all --endpoints http://a:65536      | --endpoints has 'http://a:65536': expected HOST:PORT
-            etcd-presence --all --endpoints etcd_1:2379         | --endpoints has 'etcd_1:2379': a host name has no '_'
-            etcd-presence --all --endpoints http://me:pw@a:1    | --endpoints has a user or a password in a URL: give them by
+            etcd-presence --all --endpoints etcd_1:2379         | --endpoints has 'etcd_1:2379': a host name cannot contain '_'
+            etcd-presence --all --endpoints http://me:pw@a:1    | --endpoints has a user or a password in a URL; use --user
             etcd-presence --all --user a:b                      | --user takes a name only
             etcd-aws-cluster --instance-id i-1 --endpoints http://a | --endpoints has 'http://a' without a port
-            etcd-aws-cluster --instance-id= --leave             | --instance-id is '': expected an instance's id
-            clustercron --instance-id= elb web true             | --instance-id is '': expected an instance's id
+            etcd-aws-cluster --instance-id= --leave             | --instance-id is '': expected an instance id
+            clustercron --instance-id= elb web true             | --instance-id is '': expected an instance id
             etcd-aws-cluster --instance-id i-1 --peer-timeout 0 | --peer-timeout is out of range: expected up to 5s
             lbmanager sing                                      | expected one of
             lbmanager --endpoints http://a:2379 pln             | expected one of run, plan
             lbmanager -- plan                                   | Unmatched argument at index 2: 'plan'
             lbmanager --dry-run plan web                        | Unmatched argument at index 2: 'web'
             lbmanager --dry-run status web                      | Unmatched argument at index 2: 'web'
-            lbmanager --polcy sync                              | '--polcy', 'sync'; did you mean --policy
+            lbmanager --polcy sync                              | '--polcy'; did you mean --policy
             lbmanager plan web                                  | Unmatched argument at index 1: 'web'
             lbmanager announce                                  | Missing required parameter: 'KEY'
             lbmanager announce elb/us-east-1/web                | KEY is 'elb/us-east-1/web': expected elb/REGION/NAME/CLASS

@@ -14,6 +14,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -45,10 +46,12 @@ class LogTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\r\n", "\u0085", "\u2028", "\u2029", "\u009b", "\u0007"})
-    void nothingThatIsLoggedEndsALineOrCommandsATerminal(String control) {
-        assertThat(text(Level.SEVERE, "web" + control + "x", "a" + control + "b", "k", "v" + control + "\"w\"\\"))
-                .isEqualTo("web x: error: a b k=\"v \\\"w\\\"\\\\\"\n");
+    @CsvSource({"d,\\r", "a,\\n", "9,\\t", "1b,\\x1b", "9b,\\u009b", "2028,\\u2028", "feff,\\ufeff", "a0,\\u00a0"})
+    void invisibleCharactersAreShownEscaped(String hex, String shown) {
+        String control = Character.toString(Integer.parseInt(hex, 16));
+
+        assertThat(text(Level.SEVERE, "web" + control, "'a" + control + "'", "k", "v" + control + "\"w\"\\"))
+                .isEqualTo("web%1$s: error: 'a%1$s' k=\"v%1$s\\\"w\\\"\\\\\"\n".formatted(shown));
     }
 
     @Test

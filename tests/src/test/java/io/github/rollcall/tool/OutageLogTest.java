@@ -27,7 +27,7 @@ class OutageLogTest {
                     assertThat(outage.current()).isNull();
                     assertThat(outage.failures()).isZero();
                 }))
-                .isEqualTo("elb/web: warning: AWS cannot be reached; retrying\nelb/web: works again\n");
+                .isEqualTo("elb/web: warning: AWS cannot be reached; retrying\nelb/web: recovered\n");
     }
 
     @Test

@@ -91,7 +91,7 @@ class ToolTest {
             assertThat(run.exit()).isEqualTo(ExitCode.SOFTWARE);
             assertThat(run.err())
                     .startsWith("broken: error: internal error: ")
-                    .endsWith("on purpose; -vv shows where\n");
+                    .endsWith("on purpose; run with -vv for a stack trace\n");
         }
     }
 
@@ -101,7 +101,7 @@ class ToolTest {
 
         assertThat(run.exit()).isEqualTo(ExitCode.SOFTWARE);
         assertThat(run.err().lines()).hasSize(1);
-        assertThat(run.err()).startsWith("broken: error: out of memory: ");
+        assertThat(run.err()).startsWith("broken: error: out of memory: ").contains("ROLLCALL_JAVA_OPTIONS");
     }
 
     @Test

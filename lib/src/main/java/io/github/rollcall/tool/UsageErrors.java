@@ -1,0 +1,124 @@
+package io.github.rollcall.tool;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * Describes a mistake on the command line. The value of an unknown option may be a secret, and there is no way to tell
+ * where that value ends. If there is an unknown option, its name is therefore all that is reported.
+ */
+@NullMarked
+final class UsageErrors {
+    /** Matches the options with which the original tools took AWS keys. */
+    private static final Pattern KEY_OPTION =
+            Pattern.compile("(?i)--?(aws[-_])?(secret[-_]access[-_]key|secret[-_]key|access[-_]key([-_]id)?)");
+
+    private static final Pattern ANY_NAME = Pattern.compile("-[A-Za-z0-9_-]{0,40}");
+    private static final Pattern LOWER_CASE_NAME = Pattern.compile("-[a-z_-]{0,40}");
+    private static final int MOST_TYPOS = 2;
+
+    private UsageErrors() {}
+
+    /** Returns the message for an error of picocli's about these arguments. */
+    static String describe(ParameterException error, String... args) {
+        CommandSpec command = error.getCommandLine().getCommandSpec();
+        Arguments arguments = Arguments.ofCommand(command);
+        return arguments
+                .firstUnknownOption(args)
+                .map(word -> unknownOption(word, arguments.visibleNames()))
+                .orElseGet(() -> other(error, command, args));
+    }
+
+    private static String unknownOption(String word, List<String> known) {
+        Matcher key = KEY_OPTION.matcher(word);
+        if (key.lookingAt()) {
+            return "'" + key.group() + "' is not supported, because every user of a host can read a command line;"
+                    + " set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (or AWS_ACCESS_KEY and AWS_SECRET_KEY), or use"
+                    + " an instance role";
+        }
+        if (Arguments.name(word).matches("--?password") && known.contains("--user")) {
+            return "'" + Arguments.name(word) + "' is not supported, because every user of a host can read a command"
+                    + " line; set ETCDCTL_PASSWORD";
+        }
+        String typed = prefix(ANY_NAME, word);
+        Optional<String> similar = similar(typed, known);
+        String shown = similar.isPresent() ? typed : safeName(word);
+        String omission = shown.equals(Arguments.name(word)) ? "" : "...";
+        return "Unknown option: '" + shown + omission + "'"
+                + similar.map(name -> "; did you mean " + name + "?").orElse("");
+    }
+
+    /** Returns the part of an unknown option that is not a value attached to it, as in {@code -pSECRET}. */
+    private static String safeName(String word) {
+        String name = prefix(LOWER_CASE_NAME, word);
+        boolean isLongOption = name.lastIndexOf('-') > 0 || word.startsWith(name + "=");
+        return isLongOption ? name : Printable.escape(word.substring(0, 2));
+    }
+
+    private static String prefix(Pattern pattern, String word) {
+        Matcher matcher = pattern.matcher(word);
+        return matcher.lookingAt() ? matcher.group() : "-";
+    }
+
+    /** Finds the long option that differs by a typing error, or whose name starts with what was typed. */
+    private static Optional<String> similar(String typed, List<String> known) {
+        String name = "--" + typed.replaceFirst("^-+", "").toLowerCase(Locale.ROOT);
+        return known.stream()
+                .filter(option -> option.startsWith("--") && name.length() >= 5)
+                .filter(option -> option.startsWith(name) || distance(name, option) <= MOST_TYPOS)
+                .min(Comparator.comparingInt(option -> distance(name, option)));
+    }
+
+    /** Returns the Levenshtein distance. */
+    private static int distance(String a, String b) {
+        int[] row = new int[b.length() + 1];
+        for (int j = 0; j < row.length; j++) {
+            row[j] = j;
+        }
+        for (int i = 1; i <= a.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j < row.length; j++) {
+                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+            }
+        }
+        return row[b.length()];
+    }
+
+    private static String other(ParameterException error, CommandSpec command, String... args) {
+        // The setter of an option may have rejected its value.
+        String message = String.valueOf(
+                error.getCause() instanceof RollcallException rejection ? rejection.getMessage() : error.getMessage());
+        for (String word : args) {
+            // If a value is missing, the message quotes the next option, whose own value may be a secret.
+            if (word.startsWith("-") && word.contains("=")) {
+                message = message.replace("'" + word + "'", "'" + Arguments.name(word) + "=...'");
+            }
+        }
+        // picocli gives the longest name of an option, which may not be the one that was typed.
+        for (OptionSpec option : command.options()) {
+            message =
+                    message.replace("'" + option.longestName() + "'", "'" + String.join("', '", option.names()) + "'");
+        }
+        if (error instanceof UnmatchedArgumentException unmatched) {
+            // A mistyped subcommand is parsed as an argument of the default subcommand.
+            Set<String> commands = command.root().subcommands().keySet();
+            message += commands.isEmpty() ? "" : ": expected one of " + String.join(", ", commands);
+            List<String> close = unmatched.getSuggestions();
+            message += close.isEmpty() ? "" : "; did you mean " + String.join(" or ", close) + "?";
+        }
+        return message;
+    }
+}
