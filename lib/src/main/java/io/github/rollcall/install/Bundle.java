@@ -77,7 +77,7 @@ public final class Bundle {
         Path root = Folders.make(staging.resolve(name));
         linkRuntime(Folders.make(root.resolve("lib")).resolve("runtime"));
         new ToolFolder(root, tool)
-                .fill(built, "A Rollcall command. It runs wherever its folder is, and needs nothing else.", true);
+                .fill(built, "A Rollcall command. It runs wherever its folder is, and needs nothing else.", Launcher.Location.MOVABLE);
         SystemdUnits.write(tool, root.resolve("lib/systemd/system"), SystemdUnits.BIN);
         if (debian) {
             Path packed = staging.resolve(tool + "_" + Tool.version() + "_" + ARCHITECTURE + ".deb");

@@ -79,7 +79,7 @@ public final class Installer {
             try {
                 Files.createSymbolicLink(Folders.make(root.resolve("lib")).resolve("runtime"), JavaCommand.OWN_HOME);
                 String removal = source.installer() + " --remove " + tool + " --to " + Launcher.quoted(bin.toString());
-                new ToolFolder(root, tool).fill(built, MARK + ". Remove it by: " + removal, false);
+                new ToolFolder(root, tool).fill(built, MARK + ". Remove it by: " + removal, Launcher.Location.FIXED);
                 for (String file : ToolFolder.links(tool)) {
                     // No link: where SELinux is enforcing, systemd starts only what was made in a folder of commands.
                     Folders.write(place(file), Files.readString(root.resolve(file)));

@@ -1,5 +1,6 @@
 package io.github.rollcall.install;
 
+import io.github.rollcall.tool.CallerEnvironment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -11,6 +12,13 @@ final class Program {
     /** @return what it has printed @throws IOException when it fails, with the last line that it has printed */
     static String run(List<String> line) throws IOException, InterruptedException {
         return run(new ProcessBuilder(line).redirectErrorStream(true));
+    }
+
+    /** Returns a builder for a program that gets the caller's environment, including its proxy and TLS settings for Java. */
+    static ProcessBuilder inCallerEnvironment(List<String> line) {
+        ProcessBuilder builder = new ProcessBuilder(line);
+        CallerEnvironment.restore(builder.environment());
+        return builder;
     }
 
     /** As {@link #run(List)}, of which only standard output counts where standard error goes elsewhere. */

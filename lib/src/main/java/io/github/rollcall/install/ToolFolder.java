@@ -26,9 +26,8 @@ record ToolFolder(Path root, String tool) {
      * Puts everything but the runtime there.
      *
      * @param note for who reads the command, on one line
-     * @param movable whether it has to run also elsewhere
      */
-    void fill(JavaCommand built, String note, boolean movable) throws IOException, InterruptedException {
+    void fill(JavaCommand built, String note, Launcher.Location location) throws IOException, InterruptedException {
         Path lib = root.resolve("lib");
         Path folder = Folders.make(lib.resolve("jars"));
         List<Path> jars = new ArrayList<>();
@@ -40,14 +39,14 @@ record ToolFolder(Path root, String tool) {
         }
         JavaCommand command = new JavaCommand(lib.resolve("runtime"), built.options(), jars, built.mainClass())
                 .with("-Djna.boot.library.path=" + folder + "/");
-        if (!movable || ClassArchive.AHEAD_OF_TIME) {
+        if (location == Launcher.Location.FIXED || ClassArchive.AHEAD_OF_TIME) {
             command = new ClassArchive(tool, lib).train(command);
         } else {
             Log.of(tool)
                     .warn("has no class archive, and will start slowly: before JDK 25 it would not fit where it is"
                             + " unpacked; set JAVA_HOME to such a JDK");
         }
-        Launcher.write(root, tool, note, movable, command);
+        Launcher.write(root, tool, note, location, command);
         ManualPage.write(command, tool, root);
         Folders.share(root);
     }

@@ -8,6 +8,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -94,8 +95,9 @@ record ToolSource(String jbang, String suffix, Path checkout) {
     }
 
     private String ask(String... words) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(jbang, "--quiet").redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.command().addAll(List.of(words));
+        List<String> line = new ArrayList<>(List.of(jbang, "--quiet"));
+        line.addAll(List.of(words));
+        ProcessBuilder builder = Program.inCallerEnvironment(line).redirectError(ProcessBuilder.Redirect.INHERIT);
         // The JDK that the archive is for has to be the one that it is built with.
         builder.environment().put("JAVA_HOME", JavaCommand.OWN_HOME.toString());
         return Program.run(builder);

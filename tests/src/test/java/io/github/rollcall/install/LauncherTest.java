@@ -26,7 +26,7 @@ class LauncherTest {
         Files.createDirectories(folder.resolve(jar).getParent());
         JavaCommand command = new JavaCommand(
                 Path.of("/no/such/jdk"), List.of(), List.of(Files.createFile(folder.resolve(jar))), "One");
-        Launcher.write(folder, "one", "", true, command);
+        Launcher.write(folder, "one", "", Launcher.Location.MOVABLE, command);
     }
 
     private Run run() {

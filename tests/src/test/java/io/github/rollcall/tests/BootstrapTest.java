@@ -50,6 +50,7 @@ class BootstrapTest {
             "rm",
             "grep",
             "flock",
+            "awk",
             "id");
 
     /** Where our artifacts are in a Maven repository. */
@@ -74,6 +75,7 @@ class BootstrapTest {
         Path checkout = Files.createDirectories(folder.resolve("small"));
         shell("cd '" + ToolRunner.root()
                 + "' && cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/commit "
+                + "lib/releases lib/src/main/resources/io/github/rollcall/install/caller-environment.sh "
                 + ONE_CLASS + " '" + checkout + "'");
         return checkout;
     }
@@ -180,6 +182,9 @@ class BootstrapTest {
         assertThat(List.of(a.exit(), b.exit())).as("%s%s", a, b).containsOnly(3);
         assertThat((a.errWithBuilding() + b.errWithBuilding()).split("installing the Rollcall library", -1))
                 .hasSize(2);
+        try (ZipFile sources = new ZipFile(library(Path.of(repository)).toString().replace(".jar", "-sources.jar"))) {
+            assertThat(sources.getEntry("io/github/rollcall/tool/ExitCode.java")).isNotNull();
+        }
         assertThat(attribute(library(Path.of(repository)), "Implementation-Version"))
                 .isEqualTo(ToolRunner.version() + "+" + log.out().strip());
 

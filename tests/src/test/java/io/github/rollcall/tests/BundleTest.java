@@ -82,7 +82,7 @@ class BundleTest extends ElbPresenceScene {
 
         assumeTrue(Packed.ARCHIVED, "only from JDK 25 on");
         assertThat(Files.size(bundle)).isLessThanOrEqualTo(MOST_BYTES);
-        ToolRunner strict = bare("--version").env("JDK_JAVA_OPTIONS", "-Xshare:on");
+        ToolRunner strict = bare("--version").env("ROLLCALL_JAVA_OPTIONS", "-Xshare:on");
         assertThat(strict.run().exit()).isZero();
         Files.writeString(root.resolve("lib/archive"), "nonsense");
         assertThat(strict.run().exit()).as("the check can fail").isNotZero();

@@ -44,7 +44,7 @@ class DockerImageTest {
         try (DockerServer docker = DockerServer.start()) {
             build(docker);
             // Where there is a class archive, it fits.
-            String strict = "--env=JDK_JAVA_OPTIONS=" + (Packed.ARCHIVED ? "-Xshare:on" : "");
+            String strict = "--env=ROLLCALL_JAVA_OPTIONS=" + (Packed.ARCHIVED ? "-Xshare:on" : "");
             assertThat(docker.docker("run", "--rm", "--network", "none", strict, "elb-presence", "--version"))
                     .startsWith("elb-presence " + ToolRunner.version() + ", commit ");
             assertThat(Long.parseLong(inspect(docker, "elb-presence", ".Size"))).isLessThan(MOST_BYTES);

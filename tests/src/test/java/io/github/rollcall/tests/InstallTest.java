@@ -222,7 +222,7 @@ class InstallTest {
     @Test
     void theArchiveFitsTheJdkThatWillRunTheCommand() throws IOException {
         Run strict = ToolRunner.command(bin(shared).resolve("clustercron").toString(), "--version")
-                .env("JDK_JAVA_OPTIONS", USE_OR_FAIL)
+                .env("ROLLCALL_JAVA_OPTIONS", USE_OR_FAIL)
                 .run();
         assertThat(strict.exit()).as("%s", strict).isZero();
         assertThat(Files.exists(archive(shared, "clustercron").resolveSibling("layer")))
@@ -231,7 +231,7 @@ class InstallTest {
 
         Path nonsense = Files.writeString(folder.resolve("archive"), "nonsense");
         Run damaged = with("$here/archive", nonsense.toString())
-                .env("JDK_JAVA_OPTIONS", USE_OR_FAIL)
+                .env("ROLLCALL_JAVA_OPTIONS", USE_OR_FAIL)
                 .run();
         assertThat(damaged.exit()).as("the check can fail: %s", damaged).isNotZero();
     }
@@ -302,7 +302,7 @@ class InstallTest {
         Path tool = versions(folder, "one");
         Path command = bin(folder).resolve("one");
         Run strict = ToolRunner.command(command.toString(), "--version")
-                .env("JDK_JAVA_OPTIONS", USE_OR_FAIL)
+                .env("ROLLCALL_JAVA_OPTIONS", USE_OR_FAIL)
                 .run();
         assertThat(tool.resolve("1/lib/runtime").toRealPath())
                 .isEqualTo(Path.of(System.getProperty("java.home")).toRealPath());

@@ -1,0 +1,42 @@
+#!/bin/sh
+for n in 0 1 2; do [ -L /proc/self/fd/$n ] || [ ! -e /proc/self ] || eval "exec $n<>/dev/null"; done
+# @NOTE@
+# Everything that could stop the JVM is checked first. The JVM would exit with 1, which clustercron uses for "not master".
+fail() {
+  printf '%s\n' "@TOOL@: error: $1" >&2
+  exit "${2:-69}"
+}
+
+# @FUNCTIONS@
+
+self=@SELF@
+here=${self%/bin/*}/lib
+case $here in *:*) fail "$here: move it to a folder without colons" 78 ;; esac
+set -f
+jars="@JARS@"
+IFS=:
+for jar in $jars; do [ -r "$jar" ] || fail "cannot read $jar: install @TOOL@ again"; done
+unset IFS
+# @ISOLATION@
+java=$here/runtime/bin/java
+if [ ! -x "$java" ]; then
+  java=${JAVA_HOME:+$JAVA_HOME/bin/java}
+  [ -x "$java" ] || java=java
+  command -v "$java" >/dev/null || fail "no $java: install a JDK, or set JAVA_HOME"
+  case $("$java" -version 2>&1) in *' version "1.'* | *' version "9'* | *' version "1'[0-6]*)
+    fail "$java is older than Java 17: install a newer JDK, or set JAVA_HOME" ;;
+  esac
+fi
+# Java decodes arguments according to the locale. bash prints a warning if this locale is not installed.
+{ export ROLLCALL_LC_ALL="$LC_ALL" LC_ALL=C.UTF-8; } 2>/dev/null
+
+rollcall_options=
+read_own_options
+start_java() {
+  # shellcheck disable=SC2086 # The user's options are split at white space.
+  exec "$java" @OPTIONS@ $rollcall_options -cp "$jars" "$@"
+}
+if [ -n "$rollcall_options" ] && ! problem=$(start_java -version 2>&1 </dev/null); then
+  fail "Java does not start with ROLLCALL_JAVA_OPTIONS: $problem" 78
+fi
+start_java @MAIN@ "$@"

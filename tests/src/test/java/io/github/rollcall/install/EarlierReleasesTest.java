@@ -1,0 +1,78 @@
+package io.github.rollcall.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that {@code ./jbang} runs the unmodified scripts of earlier releases. */
+class EarlierReleasesTest {
+    @TempDir
+    private Path folder;
+
+    /** Writes a file of an earlier commit into a folder, or skips the test in a copy without git history. */
+    static Path fileAt(String commit, String file, Path folder) throws IOException {
+        Run show = ToolRunner.command("git", "-C", ToolRunner.root().toString(), "show", commit + ":" + file)
+                .run();
+        assumeTrue(show.exit() == 0, "this copy has no git history");
+        return Files.writeString(folder.resolve(Path.of(file).getFileName()), show.out());
+    }
+
+    /** Runs a checkout's script with a Maven repository that lacks one release. */
+    private ToolRunner jbangWithout(String version, Path checkout) throws IOException {
+        ToolRunner.built();
+        Path repository =
+                Servers.linkRepositoryWithout("io/github/rollcall/rollcall/" + version, folder.resolve("repository"));
+        return ToolRunner.command(checkout.resolve("jbang").toString())
+                .env("JBANG_REPO", repository.toString())
+                .env("JBANG_DIR", folder.resolve("jbang").toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9"})
+    void thePinnedLibraryIsBuiltOnceFromItsCommit(String version, String commit) throws IOException {
+        Path tool = fileAt(commit, "scripts/ClusterCron.java", folder);
+        Path operatorScript = fileAt(commit, "examples/operator/drain-node.java", folder);
+        ToolRunner jbang = jbangWithout(version, ToolRunner.root());
+
+        Run first = jbang.args(operatorScript.toString(), "--help").run();
+        Run second = jbang.args(tool.toString(), "--version")
+                .env("JAVA_TOOL_OPTIONS", "-Dapp=1")
+                .run();
+
+        assertThat(first.exit()).as("%s", first).isZero();
+        assertThat(first.out()).contains("Usage: drain-node");
+        assertThat(first.errWithBuilding()).contains("installing Rollcall " + version + " from commit " + commit);
+        assertThat(second.out()).as("%s", second).startsWith("clustercron " + version);
+        assertThat(second.errWithBuilding()).doesNotContain("installing Rollcall");
+        assertThat(second.err())
+                .as("an earlier release needs the variable itself, to pass it on to its command")
+                .contains("Picked up JAVA_TOOL_OPTIONS: -Dapp=1");
+    }
+
+    @Test
+    void aCopyWithoutHistoryNamesTheMissingCommit() throws IOException {
+        Path copy = Files.createDirectory(folder.resolve("copy"));
+        Run copied = ToolRunner.command("cp", "-r", "--parents", "jbang", "jbang-catalog.json", "pom.xml")
+                .args("lib/pom.xml", "lib/commit", "lib/releases", "lib/src", copy.toString())
+                .start(ToolRunner.root(), "");
+        assertThat(copied.exit()).as("%s", copied).isZero();
+        Path script = Files.writeString(folder.resolve("Mine.java"), "//DEPS io.github.rollcall:rollcall:0.1.0\n");
+
+        Run run = jbangWithout("0.1.0", copy).args(script.toString()).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(69);
+        assertThat(run.errWithBuilding())
+                .contains("cannot build Rollcall 0.1.0: commit 92bd474", "git fetch --unshallow")
+                .hasLineCount(1);
+    }
+}
