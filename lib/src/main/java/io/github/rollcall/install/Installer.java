@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,6 +23,9 @@ import java.util.regex.Pattern;
 public final class Installer {
     /** In all commands, also those of 0.1.0. */
     private static final String MARK = "An installed Rollcall command";
+
+    /** In a version's folder, this file names the library folder of the version before it, if that was another folder. */
+    private static final String PREVIOUS_LIB = "previous-lib";
 
     private final Path bin;
     private final Path lib;
@@ -53,6 +57,9 @@ public final class Installer {
     public void install(List<String> tools, String from) throws IOException, InterruptedException {
         ToolSource source = ToolSource.of(from);
         source.requireTools(tools);
+        if (systemd != null) {
+            SystemdUnits.requireUsable(bin);
+        }
         for (String tool : tools) {
             install(tool, source);
         }
@@ -70,7 +77,11 @@ public final class Installer {
         current(tool);
         Log.of(tool).info("building");
         JavaCommand built = source.build(tool);
+        Optional<Path> obsoleteLib;
         try (FileChannel lock = lock(lib)) {
+            Path replacedLib = libInUse(tool);
+            boolean replacesSharedJars = SharedJarStore.libOf(launcher(tool)).isPresent();
+            obsoleteLib = previousLib(tool).filter(folder -> !isSame(folder, lib) && !isSame(folder, replacedLib));
             // An archive of JDK 17 is for the jars' real path.
             Path versions = Folders.make(lib.resolve(versions(tool))).toRealPath();
             Path root = versions.resolve(String.valueOf(number(current(tool)) + 1));
@@ -79,7 +90,10 @@ public final class Installer {
             try {
                 Files.createSymbolicLink(Folders.make(root.resolve("lib")).resolve("runtime"), JavaCommand.OWN_HOME);
                 String removal = source.installer() + " --remove " + tool + " --to " + Launcher.quoted(bin.toString());
-                new ToolFolder(root, tool).fill(built, MARK + ". Remove it by: " + removal, Launcher.Location.FIXED);
+                new ToolFolder(root, tool).fill(built, MARK + ". To remove it: " + removal, Launcher.Location.FIXED);
+                if (!isSame(replacedLib, lib)) {
+                    Folders.write(root.resolve(PREVIOUS_LIB), replacedLib.toString());
+                }
                 for (String file : ToolFolder.links(tool)) {
                     // No link: where SELinux is enforcing, systemd starts only what was made in a folder of commands.
                     Folders.write(place(file), Files.readString(root.resolve(file)));
@@ -93,6 +107,13 @@ public final class Installer {
                     }
                 }
             }
+            // Daemons may still run from the version that was just replaced.
+            if (!replacesSharedJars || !isSame(replacedLib, lib)) {
+                new SharedJarStore(lib).remove(bin.resolve(tool));
+            }
+        }
+        if (obsoleteLib.isPresent()) {
+            deleteVersions(tool, obsoleteLib.get());
         }
         if (systemd != null) {
             SystemdUnits.write(tool, Folders.make(systemd), bin);
@@ -101,18 +122,25 @@ public final class Installer {
     }
 
     private void remove(String tool) throws IOException {
-        Path versions = current(tool).getParent();
+        Path libInUse = libInUse(tool);
+        Optional<Path> previousLib = previousLib(tool);
         boolean removed = Files.exists(bin.resolve(tool), LinkOption.NOFOLLOW_LINKS);
-        // Where nothing is installed, no folder need be writable.
-        if (removed || Files.exists(versions)) {
-            // An installation that is under way is waited for.
-            try (FileChannel lock = lock(versions.getParent())) {
+        if (previousLib.isPresent() && !isSame(previousLib.get(), libInUse)) {
+            deleteVersions(tool, previousLib.get());
+        }
+        // If nothing is installed, no folder has to be writable.
+        if (removed || hasVersions(tool, libInUse)) {
+            // The lock waits for an installation that is in progress.
+            try (FileChannel lock = lock(libInUse)) {
                 for (String file : ToolFolder.links(tool)) {
                     Files.deleteIfExists(place(file));
                     Files.deleteIfExists(Folders.next(place(file)));
                 }
-                Folders.delete(versions);
+                deleteVersionsLocked(tool, libInUse);
             }
+        }
+        if (!isSame(lib, libInUse)) {
+            deleteVersions(tool, lib);
         }
         if (systemd != null) {
             for (String unit : SystemdUnits.of(tool)) {
@@ -120,6 +148,24 @@ public final class Installer {
             }
         }
         Log.of(tool).info(removed ? "removed" : "is not installed", "command", bin.resolve(tool));
+    }
+
+    private boolean hasVersions(String tool, Path folder) {
+        return Files.exists(folder.resolve(versions(tool))) || new SharedJarStore(folder).contains(bin.resolve(tool));
+    }
+
+    /** Deletes all that a library folder holds for a command, in the current layout and in the layout of 0.1.0. */
+    private void deleteVersions(String tool, Path folder) throws IOException {
+        if (hasVersions(tool, folder)) {
+            try (FileChannel lock = lock(folder)) {
+                deleteVersionsLocked(tool, folder);
+            }
+        }
+    }
+
+    private void deleteVersionsLocked(String tool, Path folder) throws IOException {
+        Folders.delete(folder.resolve(versions(tool)));
+        new SharedJarStore(folder).remove(bin.resolve(tool));
     }
 
     /** The name of the folder of a command's versions; two of one name in two folders have two. */
@@ -138,9 +184,7 @@ public final class Installer {
      */
     private Path current(String tool) throws IOException {
         Path command = bin.resolve(tool);
-        String text = Files.isRegularFile(command) && Files.size(command) < 1 << 20
-                ? new String(Files.readAllBytes(command), StandardCharsets.UTF_8)
-                : "";
+        String text = launcher(tool);
         Matcher self = Pattern.compile("(?m)^self='?(.*/" + Pattern.quote(versions(tool)) + "/\\d{1,9})/bin/")
                 .matcher(text);
         if (self.find()) {
@@ -148,9 +192,38 @@ public final class Installer {
         }
         if (Files.exists(command, LinkOption.NOFOLLOW_LINKS) && !text.contains(MARK)) {
             throw new RollcallException(
-                    ExitCode.CONFIG, command + " is there already and is not ours: move it away, or give another --to");
+                    ExitCode.CONFIG,
+                    command + " exists and was not installed by Rollcall; move it, or choose another --to");
         }
         return lib.resolve(versions(tool)).resolve("0");
+    }
+
+    /** Returns the text of the installed command, or an empty string if the file is missing or too large for a launcher. */
+    private String launcher(String tool) throws IOException {
+        Path command = bin.resolve(tool);
+        return Files.isRegularFile(command) && Files.size(command) < 1 << 20
+                ? new String(Files.readAllBytes(command), StandardCharsets.UTF_8)
+                : "";
+    }
+
+    /** Returns the library folder that the installed command runs from, whichever release installed it. */
+    private Path libInUse(String tool) throws IOException {
+        Path versions = current(tool).getParent();
+        return SharedJarStore.libOf(launcher(tool)).orElse(versions.getParent());
+    }
+
+    /** Returns the library folder of the version before the installed one, if that was another folder. */
+    private Optional<Path> previousLib(String tool) throws IOException {
+        Path note = current(tool).resolve(PREVIOUS_LIB);
+        return Files.exists(note) ? Optional.of(Path.of(Files.readString(note))) : Optional.empty();
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException missing) {
+            return false;
+        }
     }
 
     /** Where users look for one of {@link ToolFolder#links}. */

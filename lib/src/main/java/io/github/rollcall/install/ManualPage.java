@@ -28,7 +28,7 @@ final class ManualPage {
         } catch (IOException e) {
             // Nothing is executable on a disk that is mounted noexec.
             int exit = Files.isExecutable(launcher) ? ExitCode.SOFTWARE : ExitCode.CONFIG;
-            throw RollcallException.of(exit, tool + " does not start, and is not installed", e);
+            throw RollcallException.of(exit, tool + " does not start, so it was not installed", e);
         }
         String completion = Folders.make(root.resolve("share/bash-completion/completions")) + "/" + tool;
         Program.run(command.line("picocli.AutoComplete", "-f", "-n", tool, "-o", completion, command.mainClass()));

@@ -43,8 +43,8 @@ record ToolFolder(Path root, String tool) {
             command = new ClassArchive(tool, lib).train(command);
         } else {
             Log.of(tool)
-                    .warn("has no class archive, and will start slowly: before JDK 25 it would not fit where it is"
-                            + " unpacked; set JAVA_HOME to such a JDK");
+                    .warn("has no class archive and will start slowly; to include one in the bundle, set JAVA_HOME to"
+                            + " JDK 25 or later");
         }
         Launcher.write(root, tool, note, location, command);
         ManualPage.write(command, tool, root);

@@ -46,7 +46,8 @@ record ToolSource(String jbang, String suffix, Path checkout) {
         } catch (IOException e) {
             throw new RollcallException(
                     ExitCode.USAGE,
-                    "--from is '" + checkout + "': expected a checkout, with a jbang-catalog.json, or a catalog",
+                    "--from is '" + checkout
+                            + "': expected a checkout with a jbang-catalog.json, a catalog or a git URL",
                     e);
         } catch (JsonParseException | IllegalStateException e) {
             throw new RollcallException(
@@ -64,8 +65,7 @@ record ToolSource(String jbang, String suffix, Path checkout) {
             for (String name : names) {
                 if (!tools.contains(name)) {
                     throw new RollcallException(
-                            ExitCode.USAGE,
-                            "no tool is called '" + name + "': expected one of " + String.join(", ", tools));
+                            ExitCode.USAGE, "unknown tool '" + name + "': expected one of " + String.join(", ", tools));
                 }
             }
         }
@@ -74,7 +74,7 @@ record ToolSource(String jbang, String suffix, Path checkout) {
     /** Refuses what is not a name: a name is part of paths. */
     static void requireName(String name) {
         if (!name.matches("[a-z][a-z0-9-]*")) {
-            throw new RollcallException(ExitCode.USAGE, "'" + name + "' is not a tool's name");
+            throw new RollcallException(ExitCode.USAGE, "'" + name + "' is not a valid tool name");
         }
     }
 
@@ -85,7 +85,7 @@ record ToolSource(String jbang, String suffix, Path checkout) {
             String answer = ask("info", "tools", tool + suffix).strip();
             if (!answer.startsWith("{")) {
                 throw new RollcallException(
-                        ExitCode.DATA, "unexpected answer of JBang about " + tool + ": '" + answer + "'");
+                        ExitCode.DATA, "unexpected output from JBang for " + tool + ": '" + answer + "'");
             }
             return JavaCommand.of(answer);
         } catch (IOException e) {

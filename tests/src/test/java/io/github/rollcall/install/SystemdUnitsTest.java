@@ -1,12 +1,16 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.ToolRunner;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +40,38 @@ class SystemdUnitsTest {
 
         assertThat(Files.getPosixFilePermissions(unit)).isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(unit).content().contains("systemctl edit", "ExecStart=/opt/newer/bin/elb-presence ");
+    }
+
+    @Test
+    void aPathWithSpecialCharactersIsQuoted() throws IOException {
+        Path bin = folder.resolve("my tools 100% $HOME `x`");
+        Folders.write(bin.resolve("etcd-aws-cluster"), "#!/bin/sh\necho started\n");
+
+        install("etcd-aws-cluster", bin.toString());
+
+        // The command is a word in a shell script. The test undoes systemd's escapes and runs that word.
+        String word = Files.readString(folder.resolve("etcd-in-group.service"))
+                .replaceFirst("(?s).*?\nExecStart=/bin/sh .*?(\"/[^\"]*/etcd-aws-cluster\").*", "$1");
+        assertThat(word).endsWith("/my tools 100%% \\\\$$HOME \\\\`x\\\\`/etcd-aws-cluster\"");
+        String forShell = word.replace("%%", "%").replace("$$", "$").replace("\\\\", "\\");
+        assertThat(ToolRunner.command("sh", "-c", forShell).run().out()).isEqualTo("started\n");
+
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "there is no systemd");
+        ToolRunner verify = ToolRunner.command("systemd-analyze", "verify", "--man=no", folder + "/etcd-leave.service");
+        ToolRunner.Run found = verify.run();
+        assertThat(found.exit()).as("%s", found).isZero();
+        Files.delete(bin.resolve("etcd-aws-cluster"));
+        assertThat(verify.run().err()).contains(bin + "/etcd-aws-cluster is not executable");
+    }
+
+    @Test
+    void aPathThatSystemdRejectsIsRefusedBeforeInstalling() {
+        Installer installer = new Installer(folder.resolve("a\\b/bin"), folder.resolve("lib"), folder);
+
+        assertThatThrownBy(() -> installer.install(
+                        List.of("lbmanager"), ToolRunner.root().toString()))
+                .hasMessageContaining("systemd cannot start a command whose path has");
+        assertThat(folder).isEmptyDirectory();
     }
 
     @ParameterizedTest

@@ -40,7 +40,7 @@ class ToolSourceTest {
                 .toFile()
                 .setExecutable(true);
         ToolSource checkout = ToolSource.of(folder.toString());
-        assertFails(65, "unexpected answer of JBang about one: 'Update available'", () -> checkout.build("one"));
+        assertFails(65, "unexpected output from JBang for one: 'Update available'", () -> checkout.build("one"));
 
         for (String catalog : List.of("", "[]", "{\"aliases\": <<<<<<< HEAD")) {
             Files.writeString(folder.resolve("jbang-catalog.json"), catalog);

@@ -333,7 +333,7 @@ class InstallTest {
         assertThat(upgrade.exit()).as("%s", upgrade).isZero();
         assertThat(units(folder)).isDirectory();
         assertThat(seen).as("the old one, then the new one").hasSize(2).contains(Files.readString(before));
-        assertThat(command).content().contains("Remove it by: jbang install@" + CATALOG + " --remove one --to ");
+        assertThat(command).content().contains("To remove it: jbang install@" + CATALOG + " --remove one --to ");
         assertTellsItsVersion(version(folder, "one"));
         assertTellsItsVersion(ToolRunner.command(before.toString(), "--version").run());
         assertThat(tool.toFile().list())
@@ -367,7 +367,7 @@ class InstallTest {
     @CsvSource({
         "size=2m, 78, cannot write to .*No space left",
         "size=24m, 0, warning: has no class archive",
-        "noexec, 78, one does not start, and is not installed: .*Permission denied"
+        "noexec, 78, one does not start, so it was not installed: .*Permission denied"
     })
     void aDiskThatWillNotDoLeavesNothingHalfDone(String disk, int exit, String reason) {
         // What is recorded fits on the disk, but not the archive that another JVM then makes of it.
@@ -408,7 +408,7 @@ class InstallTest {
         ToolRun run = installSmall("clustercron");
 
         assertThat(run.exit()).as("%s", run).isEqualTo(70);
-        assertThat(run.err()).contains("clustercron does not start, and is not installed: ");
+        assertThat(run.err()).contains("clustercron does not start, so it was not installed: ");
         assertThat(versions(folder, "clustercron").toFile().list()).containsExactly("1");
         assertTellsItsVersion(version(folder, "clustercron"));
     }
@@ -426,7 +426,7 @@ class InstallTest {
         ToolRun remove = install("--remove", "clustercron", "--to", bin(folder).toString());
 
         assertThat(over.exit()).as("%s", over).isEqualTo(78);
-        assertThat(over.err()).contains(foreign + " is there already and is not ours");
+        assertThat(over.err()).contains(foreign + " exists and was not installed by Rollcall");
         assertThat(remove.exit()).isEqualTo(78);
         assertThat(foreign).hasSize(3L << 30);
     }
@@ -436,15 +436,15 @@ class InstallTest {
         String root = ToolRunner.root().toString();
         ToolRun unknown = install("nonesuch", "--from", root, "--to", folder.toString());
         assertThat(unknown.exit()).as("%s", unknown).isEqualTo(64);
-        assertThat(unknown.err()).contains("no tool is called 'nonesuch': expected one of clustercron, ");
+        assertThat(unknown.err()).contains("unknown tool 'nonesuch': expected one of clustercron, ");
 
         ToolRun path = install("../x", "--from", root, "--to", folder.toString());
         assertThat(path.exit()).isEqualTo(64);
-        assertThat(path.err()).contains("'../x' is not a tool's name");
+        assertThat(path.err()).contains("'../x' is not a valid tool name");
 
         ToolRun readOnly = install("one", "--from", small.toString(), "--to", "/proc/none/bin");
         assertThat(readOnly.exit()).as("%s", readOnly).isEqualTo(78);
-        assertThat(readOnly.err()).contains("cannot write to /proc/none/bin (run this as root, or give another DIR): ");
+        assertThat(readOnly.err()).contains("cannot write to /proc/none/bin (run as root, or choose another folder): ");
 
         ToolRun nothing = install("--remove", "one", "--to", "/proc/none/bin");
         assertThat(nothing.exit()).as("%s", nothing).isZero();

@@ -1,0 +1,104 @@
+package io.github.rollcall.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests upgrade and removal of commands that the real installer of an earlier release installed. The commands {@code one} and
+ * {@code two} are the installer itself, which is small and needs no training.
+ */
+class UpgradeFromReleasesTest {
+    @TempDir
+    private Path folder;
+
+    private Path bin() {
+        return folder.resolve("usr/bin");
+    }
+
+    /** Creates a checkout whose script {@code jbang} runs this shell command to describe any tool. */
+    private Path checkout(String name, String describe) throws IOException {
+        Path checkout = Files.createDirectories(folder.resolve(name));
+        Files.writeString(checkout.resolve("jbang-catalog.json"), "{\"aliases\": {\"one\": {}, \"two\": {}}}");
+        Folders.write(checkout.resolve("jbang"), "#!/bin/sh\n[ \"$2\" = build ] || exec " + describe + "\n");
+        return checkout;
+    }
+
+    private void installWithRelease(String commit, String... arguments) throws IOException {
+        String jbang = ToolRunner.root().resolve("jbang").toString();
+        Path script = EarlierReleasesTest.fileAt(commit, "scripts/Install.java", folder);
+        Path checkout = checkout("earlier", jbang + " --quiet info tools " + script);
+        ToolRunner.built();
+        Run run = ToolRunner.command(jbang, script.toString(), "--from", checkout.toString(), "--to", bin().toString())
+                .args(arguments)
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+    }
+
+    private void install(String... arguments) throws IOException {
+        Path checkout = checkout("current", "cat " + ToolRunner.built().resolve("install"));
+        InProcess.Run run = InProcess.script("Install")
+                .args("--from", checkout.toString(), "--to", bin().toString())
+                .args(arguments)
+                .start();
+        assertThat(run.exit()).as("%s", run).isZero();
+    }
+
+    private static String version(Path command) {
+        Run run = ToolRunner.command(command.toString(), "--version").run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        return run.out();
+    }
+
+    /** Returns every installed file except the empty lock files. */
+    private List<Path> installedFiles() throws IOException {
+        try (Stream<Path> files = Files.walk(folder.resolve("usr"))) {
+            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith("lock"))
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9"})
+    void removalAndUpgradeLeaveNothingBehind(String release, String commit) throws IOException {
+        installWithRelease(commit, "one", "two");
+        Path oldLauncher = Files.copy(bin().resolve("two"), folder.resolve("old-two"));
+
+        install("--remove", "one");
+        assertThat(bin().resolve("one")).doesNotExist();
+        assertThat(installedFiles()).noneMatch(file -> file.toString().matches(".*(/tools/one-|-bin-one/).*"));
+        assertThat(version(bin().resolve("two"))).as("shared jars are kept").startsWith("install " + release);
+
+        install("two");
+        assertThat(version(bin().resolve("two"))).startsWith("install " + ToolRunner.version());
+        assertThat(version(oldLauncher)).as("running daemons keep their files").startsWith("install " + release);
+
+        install("--remove", "two");
+        assertThat(installedFiles()).isEmpty();
+    }
+
+    @Test
+    void theLibDirOfTheFirstReleaseIsFoundWithoutTheOption() throws IOException {
+        Path custom = folder.resolve("usr/custom lib");
+        installWithRelease("92bd474", "one", "two", "--lib-dir", custom.toString());
+
+        install("--remove", "one");
+        install("two");
+        assertThat(installedFiles()).anyMatch(file -> file.startsWith(custom));
+        install("two");
+
+        assertThat(installedFiles()).noneMatch(file -> file.startsWith(custom));
+        assertThat(version(bin().resolve("two"))).startsWith("install " + ToolRunner.version());
+    }
+}
