@@ -19,20 +19,49 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "publish",
-        header = "Makes a folder for a web server from which JBang runs the tools.",
+        header = "Publishes the tools as a JBang catalog, to a folder or a git branch.",
         description = {
             "",
-            "Writes a catalog, the scripts, the library as a Maven repository, bundles of the tools with a Java runtime,"
-                    + " cloud-init files, checksums and a page that names the commands to type, for any static web server or"
-                    + " bucket. Run it again to publish a newer version: earlier versions of the library stay."
+            "Writes the catalog, the scripts and a Maven repository with the library, including earlier releases. A folder"
+                    + " also gets bundles, cloud-init files and an index page, and can be served by any static web server."
+                    + " Run it again to publish a newer version.",
+            ""
         },
-        footer = "  ./jbang publish --to /srv/www/rollcall --url https://tools.example.com/rollcall")
+        exitCodeList = {
+            "0:published",
+            "64:unknown option or malformed value",
+            "65:the checkout's catalog is malformed",
+            "69:a tool cannot be built, or git cannot fetch or push",
+            "70:internal error",
+            "78:the folder is not writable, or the folder or branch has other content"
+        },
+        footer = {
+            "  ./jbang publish --to /srv/www/rollcall --url https://tools.example.com/rollcall",
+            "  ./jbang publish --git origin"
+        })
 class Publish extends Tool {
-    @Option(names = "--to", paramLabel = "DIR", required = true, description = "The folder.")
+    @Option(names = "--to", paramLabel = "DIR", description = "Publish to this folder. Requires --url.")
     private Path to;
 
-    @Option(names = "--url", paramLabel = "URL", required = true, description = "Where clients will find the folder.")
+    @Option(
+            names = "--git",
+            paramLabel = "REMOTE",
+            description = "Publish to a branch of this repository: a remote of the checkout, or a git URL.")
+    private String git;
+
+    @Option(names = "--branch", paramLabel = "NAME", description = "The branch for --git (default: catalog).")
+    private String branch;
+
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            description = "The address at which clients reach the files. Optional for GitHub, GitLab and Bitbucket.")
     private String url;
+
+    @Option(
+            names = "--update-catalog",
+            description = "With --git, also make the checkout's jbang-catalog.json use the published library.")
+    private boolean updateCatalog;
 
     public static void main(String... args) {
         Tool.main(new Publish(), args);
@@ -40,12 +69,22 @@ class Publish extends Tool {
 
     @Override
     public Integer call() throws InterruptedException {
+        check((to == null) != (git == null), "use either --to DIR or --git REMOTE");
+        check(to == null || url != null, "--to requires --url");
+        check(git != null || (branch == null && !updateCatalog), "--branch and --update-catalog require --git");
         String checkout = System.getenv("ROLLCALL_HOME");
-        if (checkout == null) {
-            throw usage("which tools? Start this by the ./jbang of a checkout");
+        String repository = System.getenv("JBANG_REPO");
+        check(checkout != null && repository != null, "no checkout to publish: run ./jbang publish in a checkout");
+        Publisher publisher = new Publisher(Path.of(checkout), Path.of(repository), new Bundle(checkout, false)::make)
+                .withEarlierReleases();
+        if (to != null) {
+            publisher.publish(to, url);
+        } else {
+            String published = publisher.publishToBranch(git, branch != null ? branch : "catalog", url);
+            if (updateCatalog) {
+                publisher.updateCheckoutCatalog(published);
+            }
         }
-        new Publisher(Path.of(checkout), Path.of(System.getenv("JBANG_REPO")), new Bundle(checkout, false)::make)
-                .publish(to, url);
         return ExitCode.OK;
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Makes bundles: a {@link ToolFolder} with a Java runtime of its own in an archive, to be unpacked anywhere. */
 public final class Bundle {
@@ -27,11 +28,28 @@ public final class Bundle {
 
     private final ToolSource source;
     private final boolean debian;
+    private final PackageContact contact;
 
     /** @param from as {@link Installer#install} @param debian whether to make Debian packages, too */
     public Bundle(String from, boolean debian) {
-        this.source = ToolSource.of(from);
+        this(ToolSource.of(from), debian, PackageContact.UNKNOWN);
+    }
+
+    private Bundle(ToolSource source, boolean debian, PackageContact contact) {
+        this.source = source;
         this.debian = debian;
+        this.contact = contact;
+    }
+
+    /**
+     * Returns a copy whose Debian packages name this maintainer and home page.
+     *
+     * @param maintainer {@code NAME <EMAIL>}, or null for the checkout's git identity
+     * @param homepage a URL, or null for the web page of the checkout's remote {@code origin}
+     * @throws RollcallException with {@link ExitCode#USAGE} if a value is malformed
+     */
+    public Bundle withContact(@Nullable String maintainer, @Nullable String homepage) {
+        return new Bundle(source, debian, new PackageContact(maintainer, homepage));
     }
 
     /**
@@ -44,9 +62,9 @@ public final class Bundle {
     public void make(List<String> tools, Path to) throws IOException, InterruptedException {
         source.requireTools(tools);
         // Before minutes of work.
-        require(JLINK, "a JDK has it: set JAVA_HOME to one");
+        require(JLINK, "set JAVA_HOME to a full JDK");
         if (debian) {
-            require("dpkg-deb", "install the package dpkg, or do without --deb");
+            require("dpkg-deb", "install the dpkg package, or omit --deb");
         }
         Path folder = to.toAbsolutePath().normalize();
         for (String tool : tools) {
@@ -77,11 +95,19 @@ public final class Bundle {
         Path root = Folders.make(staging.resolve(name));
         linkRuntime(Folders.make(root.resolve("lib")).resolve("runtime"));
         new ToolFolder(root, tool)
-                .fill(built, "A Rollcall command. It runs wherever its folder is, and needs nothing else.", Launcher.Location.MOVABLE);
+                .fill(
+                        built,
+                        "A Rollcall command. Its folder can be moved, and includes a Java runtime.",
+                        Launcher.Location.MOVABLE);
         SystemdUnits.write(tool, root.resolve("lib/systemd/system"), SystemdUnits.BIN);
+        LegalFiles.write(root, tool, built.jars());
+        if (tool.equals("etcd-presence")) {
+            Folders.write(root.resolve("lib/docker-entrypoint"), Folders.resource("etcd-presence-entrypoint.sh"));
+        }
         if (debian) {
             Path packed = staging.resolve(tool + "_" + Tool.version() + "_" + ARCHITECTURE + ".deb");
-            new DebianPackage(tool).make(root, packed);
+            Path checkout = source.checkout();
+            new DebianPackage(tool, checkout != null ? contact.completedFrom(checkout) : contact).make(root, packed);
             place(packed, folder);
         }
         Path packed = staging.resolve(fileName(tool, Tool.version()));
@@ -101,7 +127,7 @@ public final class Bundle {
         Program.run(List.of(
                 JLINK, "--strip-java-debug-attributes", "--add-modules", modules, "--output", folder.toString()));
         for (String unneeded :
-                List.of("include", "man", "legal", "lib/jrt-fs.jar", "lib/classlist", "bin/keytool", "lib/src.zip")) {
+                List.of("include", "man", "lib/jrt-fs.jar", "lib/classlist", "bin/keytool", "lib/src.zip")) {
             Folders.delete(folder.resolve(unneeded));
         }
     }
@@ -115,7 +141,7 @@ public final class Bundle {
         for (Path file : List.of(sum, packed)) {
             Files.move(file, folder.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
-        LOG.info("made", "bundle", folder.resolve(name), "bytes", Files.size(folder.resolve(name)));
+        LOG.info("created", "bundle", folder.resolve(name), "bytes", Files.size(folder.resolve(name)));
     }
 
     /** A tool's bundle for this machine. */

@@ -5,14 +5,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A bundle as a Debian package: the folder below {@code /usr/lib/rollcall}, command, units, completion and manual page where
  * Debian has them. Made by Debian's own {@code dpkg-deb}: the JDK's {@code jpackage} has a launcher of its own.
  *
  * @param tool whose name is the package's
+ * @param contact the maintainer and the home page
  */
-record DebianPackage(String tool) {
+record DebianPackage(String tool, PackageContact contact) {
     /**
      * Makes the package of an unpacked bundle, whose files stay as they are.
      *
@@ -33,8 +36,25 @@ record DebianPackage(String tool) {
         // glibc 2.36, of the machine whose JDK is in it, or of an older one.
         String libc = Program.run(List.of("getconf", "GNU_LIBC_VERSION")).replaceAll("[^\\d.]", "");
         Path control = tree.resolve("DEBIAN");
-        String fields = Folders.resource("debian/control").formatted(tool, Tool.version(), Bundle.ARCHITECTURE, libc);
-        Folders.write(control.resolve("control"), fields);
+        Map<String, String> values = Map.of(
+                "{TOOL}",
+                tool,
+                "{VERSION}",
+                Tool.version(),
+                "{ARCHITECTURE}",
+                Bundle.ARCHITECTURE,
+                "{CONTACT}",
+                contact.controlFields(),
+                "{LIBC}",
+                libc,
+                "{DESCRIPTION}",
+                description());
+        Folders.write(control.resolve("control"), Templates.fill("debian/control", values));
+        Path doc = usr.resolve("share/doc").resolve(tool);
+        Folders.write(doc.resolve("copyright"), Templates.fill("debian/copyright", values));
+        for (String file : LegalFiles.NAMES) {
+            Files.createSymbolicLink(doc.resolve(file), doc.relativize(home.resolve("share/doc/" + tool + "/" + file)));
+        }
         String units = String.join(" ", SystemdUnits.of(tool));
         if (!units.isEmpty()) {
             SystemdUnits.write(tool, usr.resolve("lib/systemd/system"), Path.of("/usr/bin"));
@@ -52,5 +72,14 @@ record DebianPackage(String tool) {
         Program.run(List.of(
                 "dpkg-deb", "--root-owner-group", "-Zzstd", "-z9", "--build", tree.toString(), target.toString()));
         Folders.delete(tree);
+    }
+
+    /** Returns the synopsis and the indented long description. A tool that a fork adds gets a generic synopsis. */
+    private String description() throws IOException {
+        return Stream.of(Folders.resource("debian/descriptions").split("\n\n"))
+                .filter(paragraph -> paragraph.startsWith(tool + ": "))
+                .map(paragraph -> paragraph.substring(tool.length() + 2).strip())
+                .findFirst()
+                .orElse("the " + tool + " command\n Run '" + tool + " --help' for a description.");
     }
 }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
 /** Writes the command of a {@link ToolFolder}: a shell script that replaces itself with the JVM. */
 @NullMarked
 final class Launcher {
-    private static final String ENVIRONMENT_CLASS = CallerEnvironment.class.getName().replace('.', '/') + ".class";
+    private static final String ENVIRONMENT_CLASS =
+            CallerEnvironment.class.getName().replace('.', '/') + ".class";
 
     private Launcher() {}
 
@@ -46,14 +47,22 @@ final class Launcher {
                 .map(option -> below(lib, option))
                 .collect(Collectors.joining(" "));
         Map<String, String> values = Map.of(
-                "@NOTE@", note.replace('\n', ' '),
-                "@TOOL@", tool,
-                "# @FUNCTIONS@", Folders.resource("caller-environment.sh").strip(),
-                "# @ISOLATION@", restoresEnvironment(command) ? "hide_java_options\nrecord_environment" : "",
-                "@SELF@", self,
-                "@JARS@", jars,
-                "@OPTIONS@", options,
-                "@MAIN@", quoted(command.mainClass()));
+                "@NOTE@",
+                note.replace('\n', ' '),
+                "@TOOL@",
+                tool,
+                "# @FUNCTIONS@",
+                Folders.resource("caller-environment.sh").strip(),
+                "# @ISOLATION@",
+                restoresEnvironment(command) ? "hide_java_options\nrecord_environment" : "",
+                "@SELF@",
+                self,
+                "@JARS@",
+                jars,
+                "@OPTIONS@",
+                options,
+                "@MAIN@",
+                quoted(command.mainClass()));
         Folders.write(file, Templates.fill("launcher.sh", values));
     }
 

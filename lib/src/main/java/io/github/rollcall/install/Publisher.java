@@ -1,187 +1,169 @@
 package io.github.rollcall.install;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonObject;
-import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Puts into a folder, for any static web server, what JBang runs the tools from: a catalog whose aliases name the repository, the
- * scripts as they are, the library and its POMs as a Maven repository with checksums, bundles and cloud-init files. Each file is
- * replaced at once, and the catalog after all that it names, so that clients can go on meanwhile and a publication that was killed
- * is completed by the next. The library's earlier versions stay.
+ * Publishes a checkout's tools as a JBang catalog, either to a folder for a static web server or to a git branch. Versions of
+ * the library that were published before are kept.
  */
+@NullMarked
 public final class Publisher {
-    /** Aliases that only make sense in a checkout. */
-    private static final List<String> OF_A_CHECKOUT = List.of("demo", "publish");
-    /** In examples, in place of a script's text. */
-    private static final Pattern PASTE = Pattern.compile("(?m)^( +)@(scripts/\\w+\\.java)@\\n");
-    /** Of all that is published, but what is still being written. */
-    private static final String SUMS =
-            "find -L maven scripts bundles cloud-init index.html jbang-catalog.json -type f ! -path '*/.*' -print0"
-                    + " | sort -z | xargs -0 sha256sum";
-
-    private static final Gson GSON =
-            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+    private static final Log LOG = Log.of("publish");
 
     private final Path checkout;
     private final Path repository;
     private final BundleMaker maker;
+    private final Preparation preparation;
 
-    /** As {@link Bundle#make}. */
+    /** Makes bundles, as {@link Bundle#make} does. */
     public interface BundleMaker {
-        /** Makes bundles of tools in a folder. */
+        /** Makes the bundles of these tools in a folder. */
         void make(List<String> tools, Path to) throws IOException, InterruptedException;
     }
 
-    /**
-     * @param checkout with a {@code jbang-catalog.json}
-     * @param repository the Maven repository in which the library is installed
-     * @param maker of the bundles that are published
-     */
-    public Publisher(Path checkout, Path repository, BundleMaker maker) {
-        this.checkout = checkout;
-        this.repository = repository;
-        this.maker = maker;
+    /** Fills the Maven repository after the arguments were checked and before anything is published. */
+    private interface Preparation {
+        void run() throws IOException, InterruptedException;
     }
 
     /**
-     * Publishes the tools.
+     * Creates a publisher that includes an earlier release only if the Maven repository already has its library.
      *
-     * @param url by which clients will reach the folder
-     * @throws RollcallException where the URL is none, or the folder has another page or cannot be written to
+     * @param checkout a folder with a {@code jbang-catalog.json}
+     * @param repository the Maven repository in which the library is installed
+     * @param maker makes the bundles that are published
+     */
+    public Publisher(Path checkout, Path repository, BundleMaker maker) {
+        this(checkout, repository, maker, () -> {});
+    }
+
+    private Publisher(Path checkout, Path repository, BundleMaker maker, Preparation preparation) {
+        this.checkout = checkout;
+        this.repository = repository;
+        this.maker = maker;
+        this.preparation = preparation;
+    }
+
+    /** Returns a publisher that first builds the libraries of earlier releases from the checkout's git history. */
+    public Publisher withEarlierReleases() {
+        return new Publisher(checkout, repository, maker, () -> new EarlierReleases(checkout).install(repository));
+    }
+
+    /**
+     * Publishes the catalog, bundles, cloud-init files and an index page to a folder. Clients can use the folder meanwhile, and
+     * the next publication completes one that was interrupted.
+     *
+     * @param url the address at which clients reach the folder
+     * @throws RollcallException if the URL is malformed, or the folder has another index page or is not writable
      */
     public void publish(Path to, String url) throws InterruptedException {
-        String base = url.replaceAll("/+$", "");
-        if (!base.matches("https?://[\\w.:\\[\\]-]+(/[^?#<>&\"\\s]*)?")) {
-            throw new RollcallException(
-                    ExitCode.USAGE,
-                    "--url is '" + url + "': expected a URL such as https://rollcall.example.com/tools");
-        }
+        String base = baseUrl(url);
         Path folder = to.toAbsolutePath().normalize();
         try {
             Path page = folder.resolve("index.html");
             if (Files.exists(page) && !Files.readString(page).contains(ToolSource.CATALOG)) {
                 throw new RollcallException(
                         ExitCode.CONFIG,
-                        page + " is there already and is not ours: move it away, or give another --to");
+                        page + " exists and was not written by publish; move it, or choose another --to");
             }
-            fill(folder, base);
-            Log.of("publish").info("published", "version", version(), "folder", folder, "url", base);
+            Publication publication = new Publication(checkout, repository, folder, base);
+            // The slow steps come first, so that a failure does not leave new scripts beside an old library.
+            publication.addBundles(maker);
+            preparation.run();
+            publication.addLibrariesAndScripts();
+            publication.addCloudInitFiles();
+            publication.addIndexPage();
+            publication.finish();
+            LOG.info("published", "version", publication.version(), "folder", folder, "url", base);
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot publish to " + folder, e);
         }
     }
 
-    /** The checkout's: the first in its POM is the parent's. */
-    private String version() throws IOException {
-        return Files.readString(checkout.resolve("pom.xml")).replaceFirst("(?s).*?<version>([^<]+)</version>.*", "$1");
-    }
-
-    private void fill(Path folder, String url) throws IOException, InterruptedException {
-        JsonObject catalog = ToolSource.of(checkout.toString()).catalog();
-        JsonObject aliases = catalog.getAsJsonObject("aliases");
-        OF_A_CHECKOUT.forEach(aliases::remove);
-        // First, as it takes minutes and may fail: new scripts do not go with an old library.
-        makeBundles(aliases, folder.resolve("bundles"));
-        addLibrary(folder.resolve("maven"));
-        StringBuilder tools = new StringBuilder();
-        for (String name : aliases.keySet()) {
-            JsonObject alias = aliases.getAsJsonObject(name);
-            String script = alias.get("script-ref").getAsString();
-            Folders.write(folder.resolve(script), Files.readString(checkout.resolve(script)));
-            // In this order: what anybody publishes by our name on Maven Central must not go before what is published
-            // here.
-            alias.add("repositories", GSON.toJsonTree(List.of("rollcall=" + url + "/maven", "central")));
-            String description = alias.get("description").getAsString();
-            tools.append("<tr><td><code>" + name + "</code></td><td>" + description + "</td></tr>\n");
-        }
-        for (Path example : Folders.list(checkout.resolve("examples/cloud-init"))) {
-            Folders.write(folder.resolve("cloud-init").resolve(example.getFileName()), cloudInit(example, url));
-        }
-        Folders.write(folder.resolve("index.html"), page(folder, url, tools.toString()));
-        Folders.write(folder.resolve(ToolSource.CATALOG), GSON.toJson(catalog) + "\n");
-        String sums = Program.run(new ProcessBuilder("sh", "-c", SUMS).directory(folder.toFile()));
-        Folders.write(folder.resolve("SHA256SUMS"), sums);
-    }
-
-    /** Adds the library with its POMs, and what Maven and JBang look for beside a file. */
-    private void addLibrary(Path maven) throws IOException {
-        String group = "io/github/rollcall/";
-        String parent = group + "rollcall-parent/" + version() + "/rollcall-parent-" + version() + ".pom";
-        for (String file : List.of(parent, library() + ".pom", library() + ".jar")) {
-            byte[] content = Files.readAllBytes(repository.resolve(file));
-            Folders.write(maven.resolve(file), content, "rw-r--r--");
-            Folders.write(maven.resolve(file + ".sha1"), Digests.hex("SHA-1", content));
-            Folders.write(maven.resolve(file + ".sha256"), Digests.hex("SHA-256", content));
-        }
-    }
-
-    /** The library's files in a repository, but for their endings. */
-    private String library() throws IOException {
-        return "io/github/rollcall/rollcall/" + version() + "/rollcall-" + version();
-    }
-
-    /** Makes those for this machine's processor that are not newer than what they are made of and the JDK. */
-    private void makeBundles(JsonObject aliases, Path to) throws IOException, InterruptedException {
-        // When the JDK was put here: a package keeps the modification times of the machine that built it.
-        FileTime jdk = (FileTime) Files.getAttribute(JavaCommand.OWN_HOME.resolve("bin/java"), "unix:ctime");
-        long library = repository.resolve(library() + ".jar").toFile().lastModified();
-        for (String tool : aliases.keySet()) {
-            String script = aliases.getAsJsonObject(tool).get("script-ref").getAsString();
-            long changed = Math.max(library, checkout.resolve(script).toFile().lastModified());
-            Path bundle = to.resolve(Bundle.fileName(tool, version()));
-            if (!tool.equals("install") && bundle.toFile().lastModified() < Math.max(changed, jdk.toMillis())) {
-                long begun = System.currentTimeMillis();
-                maker.make(List.of(tool), to);
-                // Older than what was changed meanwhile, which is not in it.
-                bundle.toFile().setLastModified(begun);
-            }
+    /**
+     * Commits the catalog, the scripts and the library to a git branch, and pushes the commit. Bundles are too large for a git
+     * repository and are left out.
+     *
+     * @param remote the name of one of the checkout's remotes, or a git URL
+     * @param branch the branch, which is created if it does not exist
+     * @param url the address at which the branch's files are served, or null to derive it for GitHub, GitLab or Bitbucket
+     * @return the address at which the branch's files are served
+     * @throws RollcallException if an argument is malformed, the branch has other content, or git fails
+     */
+    public String publishToBranch(String remote, String branch, @Nullable String url) throws InterruptedException {
+        GitRemote.requireRef("--branch", branch);
+        GitRemote target = GitRemote.named(checkout, remote).orElseGet(() -> GitRemote.of("--git", remote));
+        String base = baseUrl(
+                url != null
+                        ? url
+                        : target.filesOf(branch)
+                                .orElseThrow(
+                                        () -> new RollcallException(
+                                                ExitCode.USAGE,
+                                                target
+                                                        + " is not on GitHub, GitLab or Bitbucket; use --url to say where the branch's files are served")));
+        try (TemporaryFolder folder = new TemporaryFolder("publish")) {
+            CatalogBranch copy = CatalogBranch.checkOut(target, branch, folder.path());
+            preparation.run();
+            Publication publication = new Publication(checkout, repository, folder.path(), base);
+            publication.addLibrariesAndScripts();
+            publication.addReadme();
+            publication.finish();
+            boolean changed = copy.push("Publish Rollcall " + publication.version(), checkout);
+            LOG.info(
+                    changed ? "published" : "already up to date",
+                    "version",
+                    publication.version(),
+                    "branch",
+                    branch,
+                    "catalog",
+                    base + "/" + ToolSource.CATALOG);
+            return base;
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.UNAVAILABLE, "cannot publish to " + target, e);
         }
     }
 
-    /** An example with the URL, the version and a whole script where it names one. */
-    private String cloudInit(Path example, String url) throws IOException {
-        String config = Files.readString(example)
-                .replace("https://rollcall.example.com", url)
-                .replace("VERSION", version());
-        Matcher paste = PASTE.matcher(config);
-        if (!paste.find()) {
-            return config;
+    /**
+     * Makes the aliases in the checkout's own catalog take the library from a publication. Once that change is on the default
+     * branch, {@code jbang TOOL@OWNER/REPO} works without a branch name.
+     *
+     * @param url the address of the publication
+     * @throws RollcallException if the URL is malformed or the catalog cannot be written
+     */
+    public void updateCheckoutCatalog(String url) {
+        Path file = checkout.resolve(ToolSource.CATALOG);
+        Catalog catalog = new Catalog(ToolSource.of(checkout.toString()).catalog());
+        catalog.useRepositoryOf(baseUrl(url));
+        try {
+            Folders.write(file, catalog.json());
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot write " + file, e);
         }
-        // As far to the right as the line that names it.
-        String script = Files.readString(checkout.resolve(paste.group(2))).replaceAll("(?m)^(?=.)", paste.group(1));
-        return config.replace(paste.group(), script);
+        LOG.info("updated the checkout's catalog; commit it to the default branch", "file", file);
     }
 
-    /** The page that names what to type, without anything from elsewhere. @param tools rows of a table */
-    private String page(Path folder, String url, String tools) throws IOException {
-        return Folders.resource("index.html")
-                .replace("{VERSION}", version())
-                .replace("{CATALOG}", url + "/" + ToolSource.CATALOG)
-                .replace("{URL}", url)
-                .replace("{TOOLS}\n", tools)
-                .replace("{BUNDLES}\n", links(folder, "bundles"))
-                .replace("{CLOUD_INIT}\n", links(folder, "cloud-init"));
-    }
-
-    private static String links(Path folder, String part) throws IOException {
-        return Folders.list(Folders.make(folder.resolve(part))).stream()
-                .map(file -> file.getFileName().toString())
-                .filter(name -> !name.startsWith(".") && !name.endsWith(".sha256"))
-                .sorted()
-                .map(name -> "<li><a href=\"%s/%s\">%2$s</a></li>\n".formatted(part, name))
-                .collect(Collectors.joining());
+    private static String baseUrl(String url) {
+        int end = url.length();
+        while (end > 0 && url.charAt(end - 1) == '/') {
+            end--;
+        }
+        String base = url.substring(0, end);
+        if (!base.matches("https?://[\\w.:\\[\\]-]+(/[^?#<>&\"\\s]*)?")) {
+            throw new RollcallException(
+                    ExitCode.USAGE,
+                    "--url is " + Printable.quote(GitRemote.withoutCredentials(url))
+                            + ": expected a URL such as https://rollcall.example.com/tools, without credentials or a query");
+        }
+        return base;
     }
 }

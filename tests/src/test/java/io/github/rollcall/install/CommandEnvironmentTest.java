@@ -79,7 +79,9 @@ class CommandEnvironmentTest {
                 .args("env", "-0")
                 .run();
 
-        assertThat(variables(underTool)).contains("app.mode=prod").containsExactlyInAnyOrderElementsOf(variables(direct));
+        assertThat(variables(underTool))
+                .contains("app.mode=prod")
+                .containsExactlyInAnyOrderElementsOf(variables(direct));
         assertThat(underTool.err()).doesNotContain("Picked up");
     }
 

@@ -1,6 +1,7 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.ToolRunner;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is in a Debian package beside its bundle. */
 class DebianPackageTest {
@@ -20,10 +23,14 @@ class DebianPackageTest {
 
     /** The package of a bundle that has nothing but what the package is made of, unpacked. */
     private Path unpacked(String tool) throws Exception {
+        return unpacked(tool, PackageContact.UNKNOWN);
+    }
+
+    private Path unpacked(String tool, PackageContact contact) throws Exception {
         Path root = folder.resolve("bundle");
         Files.createDirectories(root.resolve("lib"));
         Path packed = folder.resolve("packed.deb");
-        new DebianPackage(tool).make(root, packed);
+        new DebianPackage(tool, contact).make(root, packed);
         Path unpacked = folder.resolve("unpacked");
         assertThat(run("dpkg-deb", "-R", packed.toString(), unpacked.toString()))
                 .isEmpty();
@@ -34,6 +41,52 @@ class DebianPackageTest {
         Run run = ToolRunner.command(command).run();
         assertThat(run.exit()).as("%s", run).isZero();
         return run.out();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "clustercron, cron job",
+        "elb-presence, load balancers",
+        "etcd-aws-cluster, Auto Scaling group",
+        "etcd-presence, Docker containers",
+        "lbmanager, keys in etcd"
+    })
+    void eachPackageIsDescribedAndInventsNoContact(String tool, String subject) throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
+
+        Path unpacked = unpacked(tool);
+
+        assertThat(unpacked.resolve("DEBIAN/control"))
+                .content()
+                .containsPattern("(?m)^Description: .*" + subject)
+                .contains("Maintainer: unknown\n")
+                .doesNotContain("Homepage");
+        assertThat(unpacked.resolve("usr/share/doc/" + tool + "/copyright"))
+                .content()
+                .contains("/usr/lib/rollcall/" + tool + "/lib/runtime/legal/");
+    }
+
+    @Test
+    void theContactComesFromAnOptionOrElseFromTheCheckout() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
+        GitScene.sh(
+                folder,
+                """
+                git init -q
+                git config user.name Test
+                git config user.email test@example.com
+                git remote add origin https://user:token@git.example.com/tools.git
+                """);
+
+        Path unpacked = unpacked("clustercron", PackageContact.UNKNOWN.completedFrom(folder));
+
+        assertThat(unpacked.resolve("DEBIAN/control"))
+                .content()
+                .contains("Maintainer: Test <test@example.com>\nHomepage: https://git.example.com/tools\n");
+        PackageContact given = new PackageContact("Ops <ops@example.com>", "https://example.com");
+        assertThat(given.completedFrom(folder)).isEqualTo(given);
+        assertThatThrownBy(() -> new PackageContact("Ops\nDepends: x <a@b>", null))
+                .hasMessageContaining("--maintainer");
     }
 
     @Test

@@ -202,7 +202,7 @@ class PublisherTest {
         assertThatThrownBy(() -> publish())
                 .isInstanceOfSatisfying(
                         RollcallException.class, e -> assertThat(e.exit()).isEqualTo(78))
-                .hasMessageContaining("site/index.html is there already and is not ours: move it away");
+                .hasMessageContaining("site/index.html exists and was not written by publish; move it");
 
         assertThat(contents()).containsOnlyKeys("index.html");
     }

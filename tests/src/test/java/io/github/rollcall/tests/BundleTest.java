@@ -3,11 +3,17 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.tool.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -65,6 +71,36 @@ class BundleTest extends ElbPresenceScene {
         assertThat(moto.members(web)).containsExactly(id);
         assertThat(run.signal("TERM").exit()).as("%s", run).isZero();
         assertThat(moto.members(web)).isEmpty();
+    }
+
+    @Test
+    void licencesAndTheBillOfMaterialsCoverEveryJar() throws IOException {
+        Path doc = root.resolve("share/doc/elb-presence");
+        assertThat(doc.resolve("LICENSE"))
+                .hasSameTextualContentAs(ToolRunner.root().resolve("LICENSE"));
+        assertThat(root.resolve("lib/runtime/legal/java.base")).isNotEmptyDirectory();
+        String notices = Files.readString(doc.resolve("THIRD-PARTY-NOTICES"));
+        assertThat(notices)
+                .contains("META-INF/NOTICE.txt in software.amazon.awssdk:", "Permission is hereby granted")
+                .containsPattern("info.picocli:picocli:.*\n.*Apache.*\n +Modified: ");
+
+        JsonObject bom = JsonParser.parseString(Files.readString(doc.resolve("sbom.cdx.json")))
+                .getAsJsonObject();
+        assertThat(bom.get("bomFormat").getAsString()).isEqualTo("CycloneDX");
+        List<String> listed = new ArrayList<>(List.of("ElbPresence.jar", "libjnidispatch.so"));
+        for (JsonElement element : bom.getAsJsonArray("components")) {
+            JsonObject component = element.getAsJsonObject();
+            if (component.has("purl")) {
+                String name = component.get("name").getAsString();
+                String version = component.get("version").getAsString();
+                Path jar = root.resolve("lib/jars/" + name + "-" + version + ".jar");
+                assertThat(component.get("hashes").toString())
+                        .contains(Digests.hex("SHA-256", Files.readAllBytes(jar)));
+                assertThat(notices).contains(":" + name + ":" + version + "\n");
+                listed.add(jar.getFileName().toString());
+            }
+        }
+        assertThat(root.resolve("lib/jars").toFile().list()).containsExactlyInAnyOrderElementsOf(listed);
     }
 
     @Test

@@ -1,0 +1,60 @@
+package io.github.rollcall.install;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** A JBang catalog that is being prepared for publication. */
+@NullMarked
+final class Catalog {
+    private static final List<String> CHECKOUT_ONLY = List.of("demo", "publish");
+    private static final Gson GSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
+    private final JsonObject json;
+    private final JsonObject aliases;
+
+    Catalog(JsonObject json) {
+        this.json = json;
+        this.aliases = json.getAsJsonObject("aliases");
+    }
+
+    /** Returns the aliases that work without a checkout. */
+    List<String> names() {
+        return aliases.keySet().stream()
+                .filter(name -> !CHECKOUT_ONLY.contains(name))
+                .toList();
+    }
+
+    String script(String name) {
+        return aliases.getAsJsonObject(name).get("script-ref").getAsString();
+    }
+
+    String description(String name) {
+        return aliases.getAsJsonObject(name).get("description").getAsString();
+    }
+
+    void add(String name, String script) {
+        JsonObject alias = new JsonObject();
+        alias.addProperty("script-ref", script);
+        aliases.add(name, alias);
+    }
+
+    void removeCheckoutOnlyAliases() {
+        CHECKOUT_ONLY.forEach(aliases::remove);
+    }
+
+    /** Makes the aliases search a publication first, so that an artifact of the same name on Maven Central is never used. */
+    void useRepositoryOf(String url) {
+        for (String name : names()) {
+            aliases.getAsJsonObject(name)
+                    .add("repositories", GSON.toJsonTree(List.of("rollcall=" + url + "/maven", "central")));
+        }
+    }
+
+    String json() {
+        return GSON.toJson(json) + "\n";
+    }
+}

@@ -1,0 +1,209 @@
+package io.github.rollcall.install;
+
+import com.google.gson.JsonParser;
+import io.github.rollcall.install.EarlierReleases.Release;
+import io.github.rollcall.tool.Digests;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Writes the files of one publication into a folder. Each file is replaced atomically. */
+@NullMarked
+final class Publication {
+    /** In a cloud-init file, this line stands for the text of a script. */
+    private static final Pattern PASTE = Pattern.compile("(?m)^( +)@(scripts/\\w+\\.java)@\\n");
+
+    private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
+    private static final List<String> CHECKSUMMED =
+            List.of("maven", "scripts", "releases", "bundles", "cloud-init", "index.html", ToolSource.CATALOG);
+    /** Files whose names start with a dot are still being written. */
+    private static final String SUMS =
+            "find -L \"$@\" -type f ! -path '*/.*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum";
+
+    private final Path checkout;
+    private final Path repository;
+    private final Path folder;
+    private final String url;
+    private final String version;
+    private final Catalog catalog;
+
+    Publication(Path checkout, Path repository, Path folder, String url) throws IOException {
+        this.checkout = checkout;
+        this.repository = repository;
+        this.folder = folder;
+        this.url = url;
+        Matcher first = VERSION.matcher(Files.readString(checkout.resolve("pom.xml")));
+        if (!first.find()) {
+            throw new IOException(checkout.resolve("pom.xml") + " has no version");
+        }
+        version = first.group(1);
+        catalog = new Catalog(ToolSource.of(checkout.toString()).catalog());
+    }
+
+    String version() {
+        return version;
+    }
+
+    /** Makes the bundles for this machine that are missing, or older than their script, the library or the JDK. */
+    void addBundles(Publisher.BundleMaker maker) throws IOException, InterruptedException {
+        Path to = folder.resolve("bundles");
+        // A JDK's package keeps the modification times of the machine that built it, so the change time is used.
+        FileTime jdk = (FileTime) Files.getAttribute(JavaCommand.OWN_HOME.resolve("bin/java"), "unix:ctime");
+        long library = repository
+                .resolve(artifact("rollcall", version, ".jar"))
+                .toFile()
+                .lastModified();
+        for (String tool : catalog.names()) {
+            long changed = Math.max(
+                    library, checkout.resolve(catalog.script(tool)).toFile().lastModified());
+            Path bundle = to.resolve(Bundle.fileName(tool, version));
+            if (!tool.equals("install") && bundle.toFile().lastModified() < Math.max(changed, jdk.toMillis())) {
+                long begun = System.currentTimeMillis();
+                maker.make(List.of(tool), to);
+                // A change that was made meanwhile is not in the bundle, and must count as newer.
+                bundle.toFile().setLastModified(begun);
+            }
+        }
+    }
+
+    /** Adds the library and the scripts of this version, and of each earlier release that the Maven repository has. */
+    void addLibrariesAndScripts() throws IOException, InterruptedException {
+        addLibrary(version);
+        for (String name : catalog.names()) {
+            String script = catalog.script(name);
+            Folders.write(folder.resolve(script), Files.readString(checkout.resolve(script)));
+        }
+        EarlierReleases releases = new EarlierReleases(checkout);
+        for (Release release : releases.list()) {
+            String jar = artifact("rollcall", release.version(), ".jar");
+            if (!release.version().equals(version) && Files.exists(repository.resolve(jar))) {
+                // Clients have cached a published release, so it is never replaced.
+                if (!Files.exists(folder.resolve("maven").resolve(jar + ".sha256"))) {
+                    addLibrary(release.version());
+                }
+                addScripts(folder.resolve("releases").resolve(release.version()), releases.files(release));
+            }
+        }
+    }
+
+    private void addLibrary(String release) throws IOException {
+        List<String> files = new ArrayList<>(
+                List.of(artifact("rollcall-parent", release, ".pom"), artifact("rollcall", release, ".pom")));
+        String sources = artifact("rollcall", release, "-sources.jar");
+        if (Files.exists(repository.resolve(sources))) {
+            files.add(sources);
+        }
+        files.add(artifact("rollcall", release, ".jar"));
+        Path maven = folder.resolve("maven");
+        for (String file : files) {
+            byte[] content = Files.readAllBytes(repository.resolve(file));
+            Folders.write(maven.resolve(file), content, "rw-r--r--");
+            Folders.write(maven.resolve(file + ".sha1"), Digests.hex("SHA-1", content));
+            Folders.write(maven.resolve(file + ".sha256"), Digests.hex("SHA-256", content));
+        }
+    }
+
+    /** Writes an earlier release's scripts unchanged, with a catalog of its tools and its operator scripts. */
+    private void addScripts(Path to, Map<String, String> files) throws IOException {
+        String json = files.get(ToolSource.CATALOG);
+        if (json == null) {
+            return;
+        }
+        Catalog earlier = new Catalog(JsonParser.parseString(json).getAsJsonObject());
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            String name = file.getKey();
+            if (!name.equals(ToolSource.CATALOG)) {
+                Folders.write(to.resolve(name), file.getValue());
+            }
+            if (name.startsWith("examples/")) {
+                earlier.add(name.substring(name.lastIndexOf('/') + 1, name.lastIndexOf('.')), name);
+            }
+        }
+        writeCatalog(earlier, to);
+    }
+
+    /** Adds the cloud-init examples, with the URL, the version and any pasted script filled in. */
+    void addCloudInitFiles() throws IOException {
+        for (Path example : Folders.list(checkout.resolve("examples/cloud-init"))) {
+            String config = Files.readString(example)
+                    .replace("https://rollcall.example.com", url)
+                    .replace("VERSION", version);
+            Matcher paste = PASTE.matcher(config);
+            if (paste.find()) {
+                String script = Files.readString(checkout.resolve(paste.group(2)));
+                config = config.replace(paste.group(), script.replaceAll("(?m)^(?=.)", paste.group(1)));
+            }
+            Folders.write(folder.resolve("cloud-init").resolve(example.getFileName()), config);
+        }
+    }
+
+    /** Adds a web page with the commands to type. The page loads nothing from other servers. */
+    void addIndexPage() throws IOException {
+        Map<String, String> values = new HashMap<>(addresses());
+        values.put(
+                "{TOOLS}\n",
+                catalog.names().stream()
+                        .map(name -> "<tr><td><code>%s</code></td><td>%s</td></tr>\n"
+                                .formatted(html(name), html(catalog.description(name))))
+                        .collect(Collectors.joining()));
+        values.put("{BUNDLES}\n", links("bundles"));
+        values.put("{CLOUD_INIT}\n", links("cloud-init"));
+        Folders.write(folder.resolve("index.html"), Templates.fill("index.html", values));
+    }
+
+    /** Adds a README with the commands to type, unless the folder has a README that somebody else wrote. */
+    void addReadme() throws IOException {
+        Path readme = folder.resolve("README.md");
+        if (!Files.exists(readme) || Files.readString(readme).contains("`./jbang publish` generates it")) {
+            Folders.write(readme, Templates.fill("branch-readme.md", addresses()));
+        }
+    }
+
+    /** Writes the catalog and the checksums. They come last, because they refer to the other files. */
+    void finish() throws IOException, InterruptedException {
+        writeCatalog(catalog, folder);
+        List<String> line = new ArrayList<>(List.of("sh", "-c", SUMS, "sh"));
+        CHECKSUMMED.stream().filter(part -> Files.exists(folder.resolve(part))).forEach(line::add);
+        Folders.write(folder.resolve("SHA256SUMS"), Program.run(new ProcessBuilder(line).directory(folder.toFile())));
+    }
+
+    private void writeCatalog(Catalog published, Path to) throws IOException {
+        published.removeCheckoutOnlyAliases();
+        published.useRepositoryOf(url);
+        Folders.write(to.resolve(ToolSource.CATALOG), published.json());
+    }
+
+    private Map<String, String> addresses() {
+        return Map.of("{VERSION}", version, "{CATALOG}", url + "/" + ToolSource.CATALOG, "{URL}", url);
+    }
+
+    private String links(String part) throws IOException {
+        return Folders.list(Folders.make(folder.resolve(part))).stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> !name.startsWith(".") && !name.endsWith(".sha256"))
+                .sorted()
+                .map(name -> "<li><a href=\"%1$s/%2$s\">%2$s</a></li>\n".formatted(part, html(name)))
+                .collect(Collectors.joining());
+    }
+
+    private static String html(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&quot;");
+    }
+
+    /** Returns the path of one of our files in a Maven repository. */
+    private static String artifact(String name, String version, String ending) {
+        return "io/github/rollcall/" + name + "/" + version + "/" + name + "-" + version + ending;
+    }
+}
