@@ -1,27 +1,34 @@
-# An image of a bundle on an empty base: the bundle, a shell for its launcher, and what those load of the C library. Nothing is
-# fetched while it is built, but the stage that these are copied from.
+# Builds an image from a bundle on an empty base. The image has the bundle, a shell for its launcher, and the C libraries
+# that they load. Only the base of the first stage is downloaded.
 #   ./jbang install --bundle site/bundles etcd-presence
 #   docker build -t etcd-presence --build-arg BUNDLE=etcd-presence-VERSION-linux-amd64 -f examples/docker/Dockerfile site/bundles
 #   docker run etcd-presence --help
-# The bundle's class archive fits in the image, too. BASE has to be of the bundle's processor, with a C library as new as
-# that of the machine which made the bundle.
+# BASE must have the bundle's architecture, and a C library at least as new as that of the machine that made the bundle.
 ARG BASE=debian:stable-slim
 FROM ${BASE} AS parts
 ARG BUNDLE
 ADD ${BUNDLE}.tar.gz /image/opt/
-RUN set -e; cd /image; mkdir -m 1777 tmp; mkdir bin; \
-    cp -L /bin/sh /bin/readlink bin/; \
-    for command in opt/*/bin/*; do ln -s "../$command" bin/; done; \
-    for part in bin/sh bin/readlink opt/*/lib/runtime/bin/java opt/*/lib/runtime/lib/*.so opt/*/lib/runtime/lib/server/*.so; do \
+WORKDIR /image
+RUN set -e; mkdir -m 1777 tmp; mkdir bin etc run var; \
+    cp -L /bin/sh "$(command -v readlink)" "$(command -v base64)" bin/; \
+    for part in bin/* opt/*/lib/runtime/bin/java opt/*/lib/runtime/lib/*.so opt/*/lib/runtime/lib/server/*.so; do \
       LD_LIBRARY_PATH=$(echo opt/*/lib/runtime/lib/server) $(echo /lib*/ld-linux*.so.*) --list "$part" || true; \
     done | sed -n 's/.*\(=> \|^\t\)\(\/[^ ]*\) (.*/\2/p' | sort -u | while read -r library; do \
       case $library in *opt/*) ;; *) cp -L --parents "$library" . ;; esac; \
     done; \
     for loader in /lib*/ld-linux*.so.*; do cp -L --parents "$loader" .; done; \
-    ln -s "bin/${BUNDLE%%-[0-9]*}" tool
+    for command in opt/*/bin/*; do ln -s "../$command" bin/; done
+# Docker's socket can be mounted at /run/docker.sock or at /var/run/docker.sock. Only root may use it, so etcd-presence runs
+# as root. All other tools run as user 65534.
+RUN set -e; ln -s ../run var/run; tool=${BUNDLE%%-[0-9]*}; \
+    if [ "$tool" = etcd-presence ]; then id=0; else id=65534; fi; \
+    echo "rollcall:x:$id:$id::/:/bin/sh" > etc/passwd; echo "rollcall:x:$id:" > etc/group; \
+    if [ -f opt/*/lib/docker-entrypoint ]; then ln -s opt/*/lib/docker-entrypoint tool; else ln -s "bin/$tool" tool; fi
 
 FROM scratch
 COPY --from=parts /image /
 ENV PATH=/bin LANG=C.UTF-8
-USER 65534:65534
+# Kubernetes' runAsNonRoot needs a numeric user: build with --build-arg RUN_AS=65534:65534.
+ARG RUN_AS=rollcall
+USER ${RUN_AS}
 ENTRYPOINT ["/tool"]

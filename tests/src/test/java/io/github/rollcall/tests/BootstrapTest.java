@@ -182,8 +182,10 @@ class BootstrapTest {
         assertThat(List.of(a.exit(), b.exit())).as("%s%s", a, b).containsOnly(3);
         assertThat((a.errWithBuilding() + b.errWithBuilding()).split("installing the Rollcall library", -1))
                 .hasSize(2);
-        try (ZipFile sources = new ZipFile(library(Path.of(repository)).toString().replace(".jar", "-sources.jar"))) {
-            assertThat(sources.getEntry("io/github/rollcall/tool/ExitCode.java")).isNotNull();
+        try (ZipFile sources =
+                new ZipFile(library(Path.of(repository)).toString().replace(".jar", "-sources.jar"))) {
+            assertThat(sources.getEntry("io/github/rollcall/tool/ExitCode.java"))
+                    .isNotNull();
         }
         assertThat(attribute(library(Path.of(repository)), "Implementation-Version"))
                 .isEqualTo(ToolRunner.version() + "+" + log.out().strip());

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -32,7 +33,9 @@ class DockerImageTest {
             done
             """;
 
-    private final Path bundles = Packed.bundles("elb-presence");
+    private static final String NO_METADATA = "--env=AWS_EC2_METADATA_SERVICE_ENDPOINT=http://127.0.0.1:9";
+    private static final String UID =
+            "while read -r key id _; do [ $key != Uid: ] || echo $id; done </proc/self/status";
 
     @TempDir
     private Path folder;
@@ -42,13 +45,18 @@ class DockerImageTest {
         assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
         // Builds are events and containers as well: not for those of other tests to see.
         try (DockerServer docker = DockerServer.start()) {
-            build(docker);
+            build(docker, "elb-presence");
             // Where there is a class archive, it fits.
             String strict = "--env=ROLLCALL_JAVA_OPTIONS=" + (Packed.ARCHIVED ? "-Xshare:on" : "");
             assertThat(docker.docker("run", "--rm", "--network", "none", strict, "elb-presence", "--version"))
                     .startsWith("elb-presence " + ToolRunner.version() + ", commit ");
             assertThat(Long.parseLong(inspect(docker, "elb-presence", ".Size"))).isLessThan(MOST_BYTES);
 
+            assertThat(docker.docker(
+                            "run", "--rm", "--network=none", "--entrypoint=/bin/sh", "elb-presence", "-c", UID))
+                    .contains("65534");
+
+            // The original's documented line configures everything through variables.
             docker.docker(
                     "run",
                     "-d",
@@ -56,12 +64,14 @@ class DockerImageTest {
                     "presence",
                     "--network",
                     "none",
-                    "--env=AWS_ACCESS_KEY_ID=AKIAROLLCALLTEST",
-                    "--env=AWS_SECRET_ACCESS_KEY=test",
+                    "--env=AWS_ACCESS_KEY=AKIAROLLCALLTEST",
+                    "--env=AWS_SECRET_KEY=test",
+                    "--env=AWS_REGION=us-east-1",
+                    "--env=ELB_NAME=ExampleLoadBalancer",
+                    "--env=JAVA_TOOL_OPTIONS=-XX:+UseG1GC",
+                    NO_METADATA,
                     "elb-presence",
-                    "--elb=web",
                     "--instance-id=i-1",
-                    "--region=us-east-1",
                     "--stop-timeout=3s",
                     "--endpoint-url=http://127.0.0.1:9");
             await("started").until(() -> log(docker).contains("retrying"));
@@ -72,19 +82,51 @@ class DockerImageTest {
         }
     }
 
+    /** The original expects Docker's socket at /run/docker.sock, and etcd on port 4001 of the Docker host. */
+    @Test
+    void theOriginalsRunLineRegistersAContainer() throws IOException {
+        assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
+        try (DockerServer docker = DockerServer.start()) {
+            build(docker, "etcd-presence");
+            Path etcd = folder.resolve("etcd");
+            Run copied = ToolRunner.command("bash", "-c", COPY, "bash", etcd.toString())
+                    .args(Servers.program("etcd-server", "etcd"), Servers.program("etcd-client", "etcdctl"))
+                    .run();
+            assertThat(copied.exit()).as("%s", copied).isZero();
+            docker.importImage(etcd, "etcd", "ENV PATH=/bin");
+            // The host network is the private network namespace of this test's Docker daemon.
+            docker.docker(("run -d --name etcd --network host etcd etcd --listen-client-urls http://0.0.0.0:4001"
+                            + " --advertise-client-urls http://127.0.0.1:4001 --listen-peer-urls http://127.0.0.1:2380")
+                    .split(" "));
+            docker.runContainer("my_container", "-p", "8080:80");
+
+            docker.docker(("run -d --name presence " + NO_METADATA + " -v " + docker.socket()
+                            + ":/run/docker.sock etcd-presence --container my_container")
+                    .split(" "));
+
+            String[] keys = "exec etcd etcdctl --endpoints 127.0.0.1:4001 get --prefix /containers/".split(" ");
+            await().ignoreExceptions().untilAsserted(() -> assertThat(docker.docker(keys))
+                    .as(log(docker))
+                    .contains("/containers/my_container/80/port\n8080\n"));
+            docker.docker("stop", "--time", "60", "presence");
+            assertThat(docker.docker(keys)).isBlank();
+        }
+    }
+
     /** As the page has it, on a base of this machine's own programs. */
-    private void build(DockerServer docker) throws IOException {
+    private void build(DockerServer docker, String tool) throws IOException {
         Path base = folder.resolve("base");
         String java = ToolRunner.NEWEST_JDK + "/lib/";
         Run made = ToolRunner.command("bash", "-c", COPY, "bash", base.toString())
-                .args("cp", "ln", "mkdir", "readlink", "sed", "sort", java + "libjli.so", java + "server/libjvm.so")
+                .args("base64", "cp", "ln", "mkdir", "readlink", "sed", "sort")
+                .args(java + "libjli.so", java + "server/libjvm.so")
                 .run();
         assertThat(made.exit()).as("%s", made).isZero();
         docker.importImage(base, "base", "ENV PATH=/bin");
-        String bundle = Packed.bundle("elb-presence", ".tar.gz").getFileName().toString();
+        String bundle = Packed.bundle(tool, ".tar.gz").getFileName().toString();
         // Of another version and processor, as they stand in a folder that is published.
         Path context = Files.createDirectory(folder.resolve("bundles"));
-        Files.copy(bundles.resolve(bundle), context.resolve(bundle));
+        Files.copy(Packed.bundles(tool).resolve(bundle), context.resolve(bundle));
         Files.writeString(context.resolve("elb-presence-0.0.1-linux-riscv64.tar.gz"), "");
         String file = ToolRunner.root().resolve("examples/docker/Dockerfile").toString();
         docker.docker(
@@ -98,7 +140,7 @@ class DockerImageTest {
                 "--build-arg",
                 "BUNDLE=" + bundle.replace(".tar.gz", ""),
                 "--tag",
-                "elb-presence",
+                tool,
                 context.toString());
     }
 
