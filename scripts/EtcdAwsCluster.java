@@ -34,12 +34,20 @@ import io.github.rollcall.etcdcluster.backup.BackupCommands;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.upkeep.BackupSource;
+import io.github.rollcall.etcdcluster.upkeep.WatchOptions;
+import io.github.rollcall.etcdcluster.upkeep.WatchService;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
+import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
 import io.github.rollcall.tool.Tool;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,14 +57,27 @@ import software.amazon.awssdk.services.ec2.Ec2Client;
 
 @Command(
         name = "etcd-aws-cluster",
-        header = "Finds this node's place in the etcd cluster of its Auto Scaling group, and prints etcd's parameters.",
+        header = "Runs an etcd cluster in an Auto Scaling group: creates, joins, backs up and restores it.",
         description = {
             "",
-            "Run before each start of etcd, on every node of the group. Finds out whether this node starts a new"
-                    + " cluster, joins one or restarts, adds it to the cluster where that is needed, and prints"
-                    + " KEY=value lines for EnvironmentFile=, eval or --env-file."
+            "Run it on every node before each start of etcd. It decides whether the node creates a cluster, restores"
+                    + " one, joins one or restarts, and adds the member if necessary. It then prints etcd's parameters"
+                    + " as KEY=value lines for EnvironmentFile=, eval or --env-file."
         },
-        footer = "  etcd-aws-cluster --output /run/etcd/cluster")
+        exitCodeList = {
+            "0:success; with --watch, stopped by a signal",
+            "64:unknown option or malformed value",
+            "65:the data directory, a snapshot or a backup is damaged",
+            "69:AWS, etcd or the metadata service is unreachable",
+            "70:internal error",
+            "75:temporary failure: --wait expired, throttled, or stopped by a signal",
+            "77:refused by IAM or by etcd's authentication",
+            "78:operator action is required, such as choosing --restore"
+        },
+        footer = {
+            "  etcd-aws-cluster --output /run/etcd/cluster --backup-url s3://backups/etcd --restore latest",
+            "  etcd-aws-cluster --watch --backup-url s3://backups/etcd"
+        })
 class EtcdAwsCluster extends Tool {
     @Option(names = "--output", paramLabel = "FILE", description = "Write the lines to FILE (default: stdout).")
     private Path output;
@@ -65,13 +86,13 @@ class EtcdAwsCluster extends Tool {
     private Task mode = new Task();
 
     static class Task {
-        @Option(names = "--leave", description = "Remove this node's member, if the rest keeps a quorum.")
+        @Option(names = "--leave", description = "Remove this node's member, if the others keep a quorum.")
         private boolean leave;
 
-        @Option(names = "--promote", description = "Make this node's learner a voting member once it is in sync.")
+        @Option(names = "--promote", description = "Make this node's learner a voting member once it has caught up.")
         private boolean promote;
 
-        @Option(names = "--client", description = "Print ETCDCTL_ENDPOINTS of the cluster in the group --asg.")
+        @Option(names = "--client", description = "Print ETCDCTL_ENDPOINTS for the cluster in the group --asg.")
         private boolean client;
 
         @Option(names = "--backup", description = "Store one verified snapshot in --backup-url and print its key.")
@@ -79,15 +100,21 @@ class EtcdAwsCluster extends Tool {
 
         @Option(names = "--list-backups", description = "List the backups in --backup-url, newest first.")
         private boolean listBackups;
+
+        @Option(names = "--watch", description = "Run beside etcd: back up, remove dead members and defragment.")
+        private boolean watch;
     }
 
-    @Option(names = "--json", description = "With --list-backups: print JSON instead of a table.")
+    @Option(names = "--json", description = "With --list-backups, print JSON instead of a table.")
     private boolean json;
 
-    @Option(names = "--dry-run", description = "Log what was found and would be done; change nothing, do not wait.")
+    @Option(names = "--dry-run", description = "Log what would be done, without changing anything or waiting.")
     private boolean dryRun;
 
-    @Option(names = "--wait", paramLabel = "DURATION", description = "How long to retry what may pass (default: 1m).")
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description = "How long to wait for other nodes and retry temporary failures (default: 1m).")
     private Duration wait = Duration.ofMinutes(1);
 
     @Mixin
@@ -98,6 +125,18 @@ class EtcdAwsCluster extends Tool {
 
     @Mixin
     private BackupOptions backups;
+
+    @Mixin
+    private WatchOptions watch;
+
+    @Mixin
+    private LeaveOptions leave;
+
+    @Mixin
+    private HookOptions hooks;
+
+    @Mixin
+    private MonitoringOptions monitoring;
 
     @Mixin
     private IdentityOptions identity;
@@ -115,46 +154,75 @@ class EtcdAwsCluster extends Tool {
 
     @Override
     public Integer call() {
-        check(!mode.client || cluster.group() != null, "--client needs --asg: the group whose cluster is looked for");
+        check(!mode.client || cluster.group() != null, "--client requires --asg");
         check(!json || mode.listBackups, "--json requires --list-backups");
-        AwsClients clients = aws.clients(identity.metadata());
-        BackupStore store = backups.store(clients).orElse(null);
-        if (mode.backup || mode.listBackups) {
-            check(store != null, "--backup and --list-backups require --backup-url");
-            return useBackups(backups.service(store, etcd));
+        for (String mixin : List.of("watch", "leave", "hooks", "monitoring")) {
+            for (var option : spec.mixins().get(mixin).options()) {
+                boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption(option.longestName());
+                check(mode.watch || !isGiven, option.longestName() + " requires --watch");
+            }
         }
-        InstanceIdentity me = mode.client ? null : identity.instance();
+        AwsClients clients = aws.clients(identity.metadata());
+        Optional<BackupStore> store = backups.store(clients);
+        if (mode.backup || mode.listBackups) {
+            check(store.isPresent(), (mode.backup ? "--backup" : "--list-backups") + " requires --backup-url");
+            return useBackups(backups.service(store.get(), etcd), clients);
+        }
+        boolean isProxy = cluster.isProxy() && !mode.leave && !mode.promote && !mode.watch;
+        InstanceIdentity me = mode.client || isProxy ? null : identity.instance();
+        EtcdClusterService service = service(me, clients, stopOnSignals());
+        if (mode.watch) {
+            return watch(service, store.map(s -> backups.service(s, etcd)), clients);
+        }
+        Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
+        if (dryRun) {
+            return service.dryRun(what, store.orElse(null));
+        }
+        if (output != null && !mode.leave && !mode.promote) {
+            // A member that is added but gets no parameters would never start.
+            EtcdEnvironment.checkWritable(output);
+        }
+        service.run(what, startup, store.orElse(null)).writeTo(output);
+        return ExitCode.OK;
+    }
+
+    private int useBackups(BackupService service, AwsClients clients) {
         Shutdown shutdown = stopOnSignals();
+        BackupCommands commands = new BackupCommands(service, dryRun ? Duration.ZERO : wait, shutdown);
+        BackupSource source = new BackupSource(
+                cluster,
+                etcd,
+                environment(),
+                () -> service(cluster.group() == null ? identity.instance() : null, clients, shutdown));
+        if (json) {
+            commands.printJson();
+        } else if (mode.listBackups) {
+            commands.printTable();
+        } else if (dryRun) {
+            service.dryRun(source.members());
+        } else {
+            commands.backUp(source::members);
+        }
+        return ExitCode.OK;
+    }
+
+    private int watch(EtcdClusterService service, Optional<BackupService> backup, AwsClients clients) {
+        WatchService daemon = new WatchService(watch, service, backup, hooks.lifecycle(leave, identity, clients));
+        if (dryRun) {
+            daemon.dryRun();
+        } else {
+            daemon.run(monitoring.monitoring(), clients);
+        }
+        return ExitCode.OK;
+    }
+
+    private EtcdClusterService service(InstanceIdentity me, AwsClients clients, Shutdown shutdown) {
         ScalingGroupReader groups = new ScalingGroupReader(
                 () -> clients.client(AutoScalingClient.builder()),
                 () -> clients.client(Ec2Client.builder()),
                 cluster.group(),
                 me == null ? null : me.id(),
                 shutdown::nanoTime);
-        EtcdClusterService service = new EtcdClusterService(cluster, etcd, me, groups, wait, shutdown);
-        Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
-        if (dryRun) {
-            return service.dryRun(what);
-        }
-        if (output != null && !mode.leave && !mode.promote) {
-            // Before anything is changed.
-            EtcdEnvironment.checkWritable(output);
-        }
-        service.run(what, startup).writeTo(output);
-        return ExitCode.OK;
-    }
-
-    private int useBackups(BackupService service) {
-        BackupCommands commands = new BackupCommands(service, wait, stopOnSignals());
-        if (json) {
-            commands.printJson();
-        } else if (mode.listBackups) {
-            commands.printTable();
-        } else if (dryRun) {
-            service.dryRun(etcd.endpoints());
-        } else {
-            commands.backUp(etcd.endpoints());
-        }
-        return ExitCode.OK;
+        return new EtcdClusterService(cluster, etcd, me, groups, wait, shutdown);
     }
 }

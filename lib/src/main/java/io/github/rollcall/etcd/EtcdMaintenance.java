@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.AlarmType;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.SnapshotRequest;
@@ -53,11 +54,21 @@ public final class EtcdMaintenance implements AutoCloseable {
      * @param clusterId the cluster ID, unsigned
      * @param memberId the member ID, unsigned
      * @param leaderId the ID of the leader, or 0 if the member has none
+     * @param revision the revision that the member has applied, which can be behind the cluster's
      * @param version the etcd version
      * @param size the size of the database file in bytes
      * @param sizeInUse the number of bytes that would remain after defragmentation
+     * @param hasErrors whether the member reports an alarm or the lack of a leader
      */
-    public record Report(long clusterId, long memberId, long leaderId, String version, long size, long sizeInUse) {}
+    public record Report(
+            long clusterId,
+            long memberId,
+            long leaderId,
+            long revision,
+            String version,
+            long size,
+            long sizeInUse,
+            boolean hasErrors) {}
 
     private final URI member;
     private final Duration timeout;
@@ -75,10 +86,10 @@ public final class EtcdMaintenance implements AutoCloseable {
         this.member = member;
         this.timeout = timeout;
         PemFiles tls = new PemFiles(options.trust(), options.certificate(), options.key());
-        this.endpoint = new EtcdEndpoints(List.of(member), tls, options.login(), threads, timeout, true);
+        this.endpoint = new EtcdEndpoints(List.of(member), tls, options.login(), threads, timeout, false);
     }
 
-    /** Returns the state of the member. Fails if the member has no leader. */
+    /** Returns the state of the member, which needs no quorum. */
     public Report report() {
         StatusResponse status = call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout);
         ResponseHeader header = checked(status.getHeader());
@@ -86,13 +97,18 @@ public final class EtcdMaintenance implements AutoCloseable {
                 header.getClusterId(),
                 header.getMemberId(),
                 status.getLeader(),
+                header.getRevision(),
                 status.getVersion(),
                 status.getDbSize(),
-                status.getDbSizeInUse());
+                status.getDbSizeInUse(),
+                status.getErrorsCount() > 0);
     }
 
     /** Returns the current revision from a linearizable read, which succeeds only if the member is part of a quorum. */
     public long confirmedRevision() {
+        if (report().leaderId() == 0) {
+            throw new RollcallException(ExitCode.UNAVAILABLE, "etcd at " + member + " has no leader");
+        }
         RangeRequest read = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("health"))
                 .setCountOnly(true)
@@ -108,6 +124,18 @@ public final class EtcdMaintenance implements AutoCloseable {
                 .filter(alarm -> alarm.getAlarm() != AlarmType.NONE)
                 .map(alarm -> alarm.getAlarm().name())
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * Transfers leadership from this member, which must be the leader.
+     *
+     * @param memberId the ID of the new leader
+     */
+    public void moveLeader(long memberId) {
+        call(
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                MoveLeaderRequest.newBuilder().setTargetID(memberId).build(),
+                timeout);
     }
 
     /** Defragments the member's database. The member serves no requests until this is complete. */

@@ -45,10 +45,10 @@ public final class BackupCommands {
     /**
      * Takes one backup, prints its key and deletes expired backups. A failure to delete is only a warning.
      *
-     * @param members the client URLs of the members to try
+     * @param members finds the client URLs of the members to try, once per attempt
      */
-    public void backUp(List<URI> members) {
-        Backup backup = stoppable(() -> retried(() -> service.take(members)));
+    public void backUp(Supplier<List<URI>> members) {
+        Backup backup = stoppable(() -> retried(() -> service.take(members.get())));
         print(backup.key() + "\n");
         try {
             stoppable(() -> {

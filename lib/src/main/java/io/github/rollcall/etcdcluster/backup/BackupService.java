@@ -4,6 +4,7 @@ import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.tool.Log;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,7 +36,29 @@ public final class BackupService {
      * @return the stored backup
      */
     public Backup take(List<URI> members) {
-        try (Snapshot snapshot = snapshots.take(members)) {
+        return upload(snapshots.take(members));
+    }
+
+    /**
+     * Backs up a member that has lost its quorum and is about to be terminated. Such a member can be behind the cluster, so it is
+     * backed up only if its revision is higher than that of the cluster's newest backup.
+     *
+     * @param member the client URL of the member
+     * @return the stored backup, or empty if the store already has the member's data
+     */
+    public Optional<Backup> rescue(URI member) {
+        List<Backup> stored = store.list();
+        return snapshots
+                .takeIf(member, report -> stored.stream()
+                        .filter(backup -> backup.clusterId() == report.clusterId())
+                        .findFirst()
+                        .map(newest -> report.revision() > newest.revision())
+                        .orElse(true))
+                .map(this::upload);
+    }
+
+    private Backup upload(Snapshot snapshot) {
+        try (snapshot) {
             Backup backup = store.upload(snapshot);
             log.info("stored", "key", backup.key(), "revision", backup.revision(), "bytes", backup.size());
             return backup;

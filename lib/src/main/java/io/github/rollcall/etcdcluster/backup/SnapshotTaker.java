@@ -14,7 +14,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Takes a verified snapshot from a member that is part of a quorum. Thread-safe. */
@@ -35,17 +37,24 @@ final class SnapshotTaker {
 
     /** Takes the snapshot from the first of the members that can provide one. */
     Snapshot take(List<URI> members) {
-        return fromFirst(members, member -> {
-            EtcdMaintenance.Report report = member.report();
-            Snapshot.Origin origin = new Snapshot.Origin(
-                    Instant.now(), report.clusterId(), member.confirmedRevision(), report.version());
-            try {
-                checkSpace(report.size());
-                return Snapshot.receive(origin, directory, member::snapshot);
-            } catch (IOException e) {
-                throw RollcallException.of(ExitCode.CONFIG, "cannot write the snapshot to --backup-temp-dir", e);
-            }
-        });
+        return fromFirst(members, member -> receive(member, member.report(), member.confirmedRevision()));
+    }
+
+    /** Takes a snapshot without checking for a quorum, provided that the member's state passes the test. */
+    Optional<Snapshot> takeIf(URI url, Predicate<EtcdMaintenance.Report> isWanted) {
+        return fromFirst(List.of(url), member -> Optional.of(member.report())
+                .filter(isWanted)
+                .map(report -> receive(member, report, report.revision())));
+    }
+
+    private Snapshot receive(EtcdMaintenance member, EtcdMaintenance.Report report, long revision) {
+        Snapshot.Origin origin = new Snapshot.Origin(Instant.now(), report.clusterId(), revision, report.version());
+        try {
+            checkSpace(report.size());
+            return Snapshot.receive(origin, directory, member::snapshot);
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot write the snapshot to --backup-temp-dir", e);
+        }
     }
 
     /** Returns the state of the member that {@link #take} would use. */

@@ -1,0 +1,52 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.ClusterOptions;
+import io.github.rollcall.etcdcluster.EtcdClusterService;
+import io.github.rollcall.etcdcluster.MemberUpkeep;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds the members from which {@code --backup} can take its snapshot. */
+@NullMarked
+public final class BackupSource {
+    private final ClusterOptions cluster;
+    private final EtcdOptions etcd;
+    private final Map<String, String> environment;
+    private final Supplier<EtcdClusterService> group;
+
+    /**
+     * Creates the source.
+     *
+     * @param cluster provides {@code --asg}
+     * @param etcd provides {@code --endpoints}
+     * @param environment the tool's variables
+     * @param group is called only if the members have to be looked up in the Auto Scaling group
+     */
+    public BackupSource(
+            ClusterOptions cluster,
+            EtcdOptions etcd,
+            Map<String, String> environment,
+            Supplier<EtcdClusterService> group) {
+        this.cluster = cluster;
+        this.etcd = etcd;
+        this.environment = environment;
+        this.group = group;
+    }
+
+    /** Returns client URLs from the first of: {@code --endpoints}, {@code --asg}, the variables, and this instance's group. */
+    public List<URI> members() {
+        boolean hasVariable = Stream.of("ETCDCTL_ENDPOINTS", "ETCD_HOST")
+                .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
+        if (!etcd.endpointsOfOption().isEmpty() || (hasVariable && cluster.group() == null)) {
+            return etcd.endpoints();
+        }
+        try (MemberUpkeep members = new MemberUpkeep(group.get())) {
+            return members.servingEndpoints();
+        }
+    }
+}

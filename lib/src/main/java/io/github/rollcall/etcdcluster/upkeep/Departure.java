@@ -1,0 +1,113 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.Log;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides when an instance that is being terminated may go. Normally its member leaves and the instance goes immediately. A member
+ * that cannot leave is backed up, waits for replacements, and is backed up again at the end. One thread calls {@link #step}.
+ */
+@NullMarked
+final class Departure {
+    /** The final backup starts this long before a Spot interruption. */
+    private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(45);
+
+    /** In a group that is scaled to zero, this is how long members may take to leave one after another. */
+    private static final Duration ORDERLY_SHUTDOWN = Duration.ofMinutes(1);
+
+    /** The result of an attempt to leave. */
+    enum Attempt {
+        /** The member has left, or there is no member on this instance. */
+        LEFT,
+        /** Another member is leaving. */
+        QUEUED,
+        /** This is the only voting member. */
+        LAST_MEMBER,
+        /** The remaining members would have no quorum, or a request failed. */
+        FAILED
+    }
+
+    /** The result of an attempt to take a final backup. */
+    enum Saved {
+        /** The store has the member's data, or no store is configured. */
+        DONE,
+        /** The local etcd does not respond, so there is nothing to take a snapshot from. */
+        ETCD_DOWN,
+        /** The backup failed and can be retried. */
+        FAILED
+    }
+
+    /** The actions of a departure. None of them throws an exception for a failed request. */
+    interface Actions {
+        Attempt leave();
+
+        Saved backUp();
+
+        /** Returns true only if Auto Scaling confirms a desired capacity of zero. */
+        boolean isScaledToZero();
+    }
+
+    private final Actions actions;
+    private final InstantSource clock;
+    private final Instant start;
+    private final Duration timeout;
+    private final Log log = Log.of("leave");
+    private boolean isBackedUp;
+    private boolean isAnnounced;
+
+    Departure(Actions actions, Duration timeout, InstantSource clock) {
+        this.actions = actions;
+        this.timeout = timeout;
+        this.clock = clock;
+        this.start = clock.instant();
+    }
+
+    /**
+     * Makes one attempt.
+     *
+     * @param deadline when EC2 will terminate the instance regardless of hooks
+     * @return true if the instance may go
+     */
+    boolean step(Optional<Instant> deadline) {
+        Attempt attempt = actions.leave();
+        if (attempt == Attempt.LEFT) {
+            return true;
+        }
+        Instant now = clock.instant();
+        boolean isTimedOut = !now.isBefore(start.plus(timeout));
+        boolean isUrgent = deadline.filter(time -> !now.isBefore(time.minus(DEADLINE_MARGIN)))
+                .isPresent();
+        boolean isWaitingPointless = (attempt == Attempt.LAST_MEMBER || !now.isBefore(start.plus(ORDERLY_SHUTDOWN)))
+                && actions.isScaledToZero();
+        if (isTimedOut || isUrgent || isWaitingPointless) {
+            return finish(actions.backUp(), now);
+        }
+        if (attempt == Attempt.LAST_MEMBER && !isAnnounced) {
+            isAnnounced = true;
+            log.info("this is the last member; waiting up to " + Durations.format(timeout)
+                    + " for a replacement to join");
+        }
+        if (attempt != Attempt.QUEUED && !isBackedUp) {
+            isBackedUp = actions.backUp() == Saved.DONE;
+        }
+        return false;
+    }
+
+    private boolean finish(Saved saved, Instant now) {
+        if (saved == Saved.FAILED && now.isBefore(start.plus(timeout))) {
+            return false;
+        }
+        if (saved == Saved.DONE) {
+            log.info("releasing the instance without removing its member");
+        } else {
+            log.error("releasing the instance without a final backup: "
+                    + (saved == Saved.FAILED ? "--leave-timeout has expired" : "the local etcd does not respond"));
+        }
+        return true;
+    }
+}

@@ -1,0 +1,67 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.etcd.Lease;
+import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Makes members leave one at a time. Otherwise the last two members could each count on the other one to stay. A member that has
+ * left cannot release the lock, so the lock is free as soon as its holder is no longer a member. Not thread-safe.
+ */
+@NullMarked
+final class LeaveLock {
+    static final String KEY = "/etcd-aws-cluster/leaving";
+
+    private static final Duration TTL = Duration.ofSeconds(30);
+
+    private final EtcdConnection etcd;
+    private final Log log = Log.of("leave");
+    private Optional<Lease> held = Optional.empty();
+
+    LeaveLock(EtcdConnection etcd) {
+        this.etcd = etcd;
+    }
+
+    /** Returns true if this member may try to leave now. A full database accepts no lock, and leaving goes ahead without it. */
+    boolean tryAcquire(Serving local) {
+        if (local.alarms().contains("NOSPACE")) {
+            return true;
+        }
+        String me = Long.toHexString(local.report().memberId());
+        Optional<EtcdEntry> holder = etcd.get(KEY);
+        if (holder.map(EtcdEntry::value)
+                .filter(id -> !id.equals(me) && isMember(id))
+                .isPresent()) {
+            return false;
+        }
+        Lease lease = Lease.grant(etcd, TTL);
+        held = Optional.of(lease);
+        return etcd.transaction()
+                .ifPutAt(KEY, holder.map(EtcdEntry::modRevision).orElse(0L))
+                .put(KEY, me, lease.id())
+                .commit()
+                .succeeded();
+    }
+
+    /** Releases the lock after an attempt that did not remove this member. */
+    void release() {
+        try {
+            held.ifPresent(Lease::revoke);
+        } catch (RollcallException e) {
+            // The lease expires by itself.
+            log.trace(e);
+        }
+        held = Optional.empty();
+    }
+
+    private boolean isMember(String hexId) {
+        return etcd.cluster().members().members().stream()
+                .anyMatch(member -> member.hexId().equals(hexId));
+    }
+}

@@ -1,0 +1,122 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcdcluster.MemberUpkeep;
+import io.github.rollcall.etcdcluster.backup.BackupService;
+import io.github.rollcall.etcdcluster.upkeep.Departure.Attempt;
+import io.github.rollcall.etcdcluster.upkeep.Departure.Saved;
+import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
+import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Performs membership changes and final backups, and records their outcome. Not thread-safe, except for {@link #tasks}. */
+@NullMarked
+final class MemberCare implements Departure.Actions {
+    private final MemberUpkeep members;
+    private final LocalMember local;
+    private final LeaveLock lock;
+    private final Optional<BackupService> backups;
+    private final ChangeHistory history;
+    private final Task removing = new Task(Task.Kind.REMOVE);
+    private final Task leaving = new Task(Task.Kind.LEAVE);
+    private final Task saving = new Task(Task.Kind.FINAL_BACKUP);
+    private final Log log = Log.of(leaving.name());
+
+    MemberCare(
+            MemberUpkeep members,
+            LocalMember local,
+            LeaveLock lock,
+            Optional<BackupService> backups,
+            ChangeHistory history) {
+        this.members = members;
+        this.local = local;
+        this.lock = lock;
+        this.backups = backups;
+        this.history = history;
+    }
+
+    /** Removes the members whose instances are gone. */
+    void removeGoneMembers() {
+        removing.attempt(() -> {
+            for (EtcdMember member : members.removeGoneMembers()) {
+                history.add(member.label(), "removed, because its instance is gone", "done");
+            }
+        });
+    }
+
+    /** Records that removing members is another node's responsibility. */
+    void standBy() {
+        removing.handOver();
+    }
+
+    @Override
+    public Attempt leave() {
+        Attempt attempt = leaving.result(this::tryToLeave).orElse(Attempt.FAILED);
+        if (attempt != Attempt.LEFT) {
+            lock.release();
+        }
+        return attempt;
+    }
+
+    private Attempt tryToLeave() {
+        Health health = local.check();
+        if (health instanceof Serving serving && !lock.tryAcquire(serving)) {
+            return Attempt.QUEUED;
+        }
+        try {
+            return switch (members.leave()) {
+                case LEFT -> {
+                    history.add("local member", "left the cluster", "done");
+                    yield Attempt.LEFT;
+                }
+                case NOT_A_MEMBER -> Attempt.LEFT;
+                case LAST_MEMBER -> Attempt.LAST_MEMBER;
+            };
+        } catch (RollcallException e) {
+            if (health instanceof LocalMember.Down && !members.hasData()) {
+                log.info("this instance has no etcd data, so its termination is not delayed");
+                return Attempt.LEFT;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public Saved backUp() {
+        if (backups.isEmpty()) {
+            return Saved.DONE;
+        }
+        Health health = local.check();
+        if (health instanceof LocalMember.Down) {
+            return Saved.ETCD_DOWN;
+        }
+        BackupService service = backups.get();
+        return saving.result(() -> {
+                    (health instanceof Serving
+                                    ? Optional.of(service.take(List.of(local.url())))
+                                    : service.rescue(local.url()))
+                            .ifPresent(backup -> history.add("backup", "stored " + backup.key(), "done"));
+                    return Saved.DONE;
+                })
+                .orElse(Saved.FAILED);
+    }
+
+    @Override
+    public boolean isScaledToZero() {
+        try {
+            return members.desiredCapacity() == 0;
+        } catch (RollcallException e) {
+            log.debug("cannot read the desired capacity: " + e.getMessage());
+            return false;
+        }
+    }
+
+    List<Task> tasks() {
+        return List.of(removing, leaving, saving);
+    }
+}

@@ -1,0 +1,125 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcdcluster.EtcdClusterService;
+import io.github.rollcall.etcdcluster.MemberUpkeep;
+import io.github.rollcall.etcdcluster.backup.BackupService;
+import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
+import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.process.Monitoring;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.Threads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Implements {@code --watch}. Health checks, backups, defragmentation and membership changes each run on their own thread, so a
+ * slow upload does not delay a departure. Stopping the daemon does not remove the member.
+ */
+@NullMarked
+public final class WatchService {
+    private final WatchOptions options;
+    private final EtcdClusterService cluster;
+    private final InstanceIdentity me;
+    private final Optional<BackupService> backups;
+    private final Lifecycle lifecycle;
+    private final Shutdown shutdown;
+    private final Threads threads;
+    private final Log log = Log.of("watch");
+
+    /**
+     * Validates the options and creates the daemon.
+     *
+     * @param options the options of {@code --watch}
+     * @param cluster provides this instance, its group, the etcd options and the shutdown
+     * @param backups takes the backups, or is empty without {@code --backup-url}
+     * @param lifecycle the notices and hooks, not yet started
+     */
+    public WatchService(
+            WatchOptions options, EtcdClusterService cluster, Optional<BackupService> backups, Lifecycle lifecycle) {
+        options.check();
+        this.options = options;
+        this.cluster = cluster;
+        this.me = Objects.requireNonNull(cluster.me(), "--watch runs on an instance");
+        this.backups = backups;
+        this.lifecycle = lifecycle;
+        this.shutdown = cluster.shutdown();
+        this.threads = new Threads(shutdown::fail);
+    }
+
+    /**
+     * Runs until the shutdown is requested.
+     *
+     * @param monitoring serves the status page and notifies systemd; it is closed at the end
+     * @param aws provides the call counts for the metrics
+     */
+    public void run(Monitoring monitoring, AwsClients aws) {
+        try (monitoring;
+                MemberUpkeep members = new MemberUpkeep(cluster);
+                LocalMember local = new LocalMember(cluster.etcd(), members.localClientUrl(), me);
+                EtcdConnection etcd = cluster.etcd().connect(List.of(local.url()), LocalMember.TIMEOUT);
+                Coordination coordination = new Coordination(etcd, local, me.id(), threads);
+                lifecycle) {
+            ChangeHistory history = new ChangeHistory();
+            Optional<BackupSchedule> schedule = backups.map(
+                    service -> new BackupSchedule(service, options.backupEvery, local, coordination, history));
+            Defragmenter defragmenter =
+                    new Defragmenter(cluster.etcd(), options.defragThresholdBytes(), local, coordination, history);
+            MemberCare care = new MemberCare(members, local, new LeaveLock(etcd), backups, history);
+            MembershipLoop membership = new MembershipLoop(care, local, coordination, lifecycle, options.leaveTimeout);
+            HealthLoop health = new HealthLoop(local, coordination, membership, monitoring);
+
+            monitoring.start(
+                    new WatchReport(local, coordination, schedule, defragmenter, care, lifecycle, history, aws));
+            log.info(
+                    "started",
+                    "member",
+                    local.url(),
+                    "backups",
+                    backups.map(b -> b.store().url()).orElse("disabled"));
+            lifecycle.start(shutdown, presence -> {});
+            repeat("health", health::step);
+            repeat("membership", membership::step);
+            schedule.ifPresent(backup -> repeat("backup", backup::step));
+            if (!options.noDefrag) {
+                repeat("defragment", defragmenter::step);
+            }
+            monitoring.awaitStop(shutdown, log);
+        }
+        shutdown.throwFailure();
+    }
+
+    /** Checks the local member, the lifecycle hooks and the store once, and changes nothing. */
+    public void dryRun() {
+        try (MemberUpkeep members = new MemberUpkeep(cluster);
+                LocalMember local = new LocalMember(cluster.etcd(), members.localClientUrl(), me)) {
+            lifecycle.checkHooks();
+            Health health = local.check();
+            if (!(health instanceof Serving)) {
+                throw new RollcallException(ExitCode.UNAVAILABLE, health.describe());
+            }
+            log.info(health.describe());
+            backups.ifPresent(service -> service.dryRun(List.of(local.url())));
+        }
+    }
+
+    private void repeat(String name, Supplier<Duration> step) {
+        threads.start(name, () -> {
+            Duration pause = step.get();
+            while (shutdown.sleepUnlessStopped(pause)) {
+                pause = step.get();
+            }
+        });
+    }
+}

@@ -1,0 +1,94 @@
+package io.github.rollcall.etcdcluster.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests which backups the retention rules delete. */
+class RetentionTest {
+    private static final Instant MONDAY = Instant.parse("2026-03-02T00:00:00Z");
+    private static final Retention DEFAULTS = new Retention(8, 24, 7, 4);
+    private static final Retention ONLY_NEWEST = new Retention(1, 0, 0, 0);
+
+    private final List<Backup> store = new ArrayList<>();
+
+    @Test
+    void recentBackupsAreDenseAndOldOnesSparse() {
+        for (int i = 0; i < 96 * 38; i++) {
+            add(DEFAULTS, 1, i * 15L, i);
+        }
+
+        List<String> times = store.stream().map(b -> b.time().toString()).toList();
+        // The last day is a Wednesday. The rules overlap: 8 recent, 22 more hourly, 6 more daily and 2 more weekly.
+        assertThat(times).hasSize(38);
+        assertThat(times.subList(0, 3))
+                .containsExactly("2026-03-22T23:45:00Z", "2026-03-29T23:45:00Z", "2026-04-02T23:45:00Z");
+        assertThat(times)
+                .contains("2026-04-08T00:45:00Z", "2026-04-08T22:00:00Z")
+                .doesNotContain("2026-04-08T21:30:00Z");
+    }
+
+    @Test
+    void anOutageExpiresNothing() {
+        for (int hour = 0; hour < 10; hour++) {
+            add(DEFAULTS, 1, hour * 60L, hour);
+        }
+        add(DEFAULTS, 1, Duration.ofDays(400).toMinutes(), 10);
+
+        assertThat(store).hasSize(11);
+    }
+
+    @Test
+    void aNewClusterDoesNotAgeOutTheOldOne() {
+        List<Backup> old = List.of(add(DEFAULTS, 1, 0, 500), add(DEFAULTS, 1, 15, 600));
+        for (int i = 2; i < 50; i++) {
+            add(ONLY_NEWEST, 2, i * 1000L, i * 100L);
+        }
+
+        assertThat(store).containsAll(old).hasSize(3);
+    }
+
+    @Test
+    void aNewClusterWithTheOldIdDoesNotAgeItOutEither() {
+        List<Backup> old = List.of(add(DEFAULTS, 1, 0, 500), add(DEFAULTS, 1, 15, 600));
+        // The new cluster's revision starts low and later overtakes the old one's.
+        for (int i = 2; i < 50; i++) {
+            add(ONLY_NEWEST, 1, i * 1000L, i * 100L);
+        }
+
+        assertThat(store).containsAll(old).hasSize(4);
+    }
+
+    @Test
+    void nothingExpiresUnlessTheNewBackupIsListed() {
+        add(DEFAULTS, 1, 0, 1);
+        add(DEFAULTS, 1, 1, 2);
+
+        assertThat(ONLY_NEWEST.expired(store, backup(1, 2, 3))).isEmpty();
+    }
+
+    @Test
+    void backupsNewerThanTheVerifiedOneAreKept() {
+        Backup oldest = add(DEFAULTS, 1, 0, 1);
+        Backup verified = add(DEFAULTS, 1, 1, 2);
+        add(DEFAULTS, 1, 2, 3);
+        add(DEFAULTS, 1, 1_000_000, 3);
+
+        assertThat(ONLY_NEWEST.expired(store, verified)).containsExactly(oldest);
+    }
+
+    private Backup add(Retention retention, long cluster, long minute, long revision) {
+        Backup backup = backup(cluster, minute, revision);
+        store.add(backup);
+        store.removeAll(retention.expired(store, backup));
+        return backup;
+    }
+
+    private static Backup backup(long cluster, long minute, long revision) {
+        return new Backup(cluster + "-" + minute, MONDAY.plusSeconds(minute * 60), cluster, revision, "3.5.30", "", 1);
+    }
+}

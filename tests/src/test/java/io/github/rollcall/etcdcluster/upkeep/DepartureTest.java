@@ -1,0 +1,94 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.etcdcluster.upkeep.Departure.Attempt;
+import io.github.rollcall.etcdcluster.upkeep.Departure.Saved;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests when an instance that is being terminated is released. */
+class DepartureTest implements Departure.Actions {
+    private Instant now = Instant.EPOCH;
+    private Optional<Instant> deadline = Optional.empty();
+    private Attempt attempt = Attempt.LAST_MEMBER;
+    private Saved saved = Saved.DONE;
+    private boolean isScaledToZero;
+    private int backups;
+    private final Departure departure = new Departure(this, Duration.ofHours(1), () -> now);
+
+    @Test
+    void aMemberThatLeavesGoesWithoutABackup() {
+        attempt = Attempt.QUEUED;
+        assertThat(isReleasedAt(0)).isFalse();
+        attempt = Attempt.LEFT;
+        assertThat(isReleasedAt(2)).isTrue();
+        assertThat(backups).isZero();
+    }
+
+    @Test
+    void theLastMemberWaitsForAnHourAndIsBackedUpTwice() {
+        assertThat(isReleasedAt(0)).isFalse();
+        assertThat(isReleasedAt(3599)).isFalse();
+        assertThat(backups).isOne();
+        assertThat(isReleasedAt(3600)).isTrue();
+        assertThat(backups).isEqualTo(2);
+    }
+
+    @Test
+    void theLastMemberOfAnEmptyGroupGoesAfterItsBackup() {
+        isScaledToZero = true;
+        saved = Saved.FAILED;
+        assertThat(isReleasedAt(0)).isFalse();
+        assertThat(isReleasedAt(3000)).isFalse();
+        saved = Saved.DONE;
+        assertThat(isReleasedAt(3002)).isTrue();
+    }
+
+    @Test
+    void aFailingBackupHoldsTheHookOnlyUntilTheTimeout() {
+        saved = Saved.FAILED;
+        assertThat(isReleasedAt(3599)).isFalse();
+        assertThat(isReleasedAt(3600)).isTrue();
+    }
+
+    @Test
+    void aBrokenMemberDelaysAnEmptyGroupForOneMinute() {
+        isScaledToZero = true;
+        attempt = Attempt.FAILED;
+        saved = Saved.ETCD_DOWN;
+        assertThat(isReleasedAt(59)).isFalse();
+        assertThat(isReleasedAt(60)).isTrue();
+    }
+
+    @Test
+    void theFinalBackupPrecedesASpotInterruption() {
+        deadline = Optional.of(Instant.EPOCH.plusSeconds(120));
+        assertThat(isReleasedAt(74)).isFalse();
+        assertThat(isReleasedAt(75)).isTrue();
+        assertThat(backups).isEqualTo(2);
+    }
+
+    private boolean isReleasedAt(int second) {
+        now = Instant.EPOCH.plusSeconds(second);
+        return departure.step(deadline);
+    }
+
+    @Override
+    public Attempt leave() {
+        return attempt;
+    }
+
+    @Override
+    public Saved backUp() {
+        backups++;
+        return saved;
+    }
+
+    @Override
+    public boolean isScaledToZero() {
+        return isScaledToZero;
+    }
+}
