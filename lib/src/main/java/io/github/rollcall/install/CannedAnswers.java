@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 
 /**
- * The same answers to every client, as AWS and the metadata service give them on an instance whose load balancers have it in
- * service, on a port of 127.0.0.1: so that a training run reads such answers.
+ * Serves fixed responses to a training run, on a port of 127.0.0.1. It stands in for AWS, the metadata service, Docker and the
+ * peer port of etcd.
  */
 final class CannedAnswers implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -28,13 +28,22 @@ final class CannedAnswers implements AutoCloseable {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
+        // Docker's clients put the API version before the path.
+        String path = exchange.getRequestURI().getPath().replaceFirst("^/v[0-9.]+/", "/");
+        if (path.equals("/events")) {
+            // Docker's event stream stays open, and no event ever arrives.
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().flush();
+            return;
+        }
         try (exchange) {
             String form = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             String action = form.replaceFirst("(?:.*&)?Action=(\\w+).*", "$1");
+            String key = form.contains("AutoScalingGroupNames.member.1=pair") ? action + ".pair" : action;
             String answer = form.isEmpty()
-                    ? answers.getProperty(exchange.getRequestURI().getPath(), "{}")
+                    ? answers.getProperty(path, "{}").replace("{own-port}", String.valueOf(port()))
                     : "<%1$sResponse>%2$s</%1$sResponse>"
-                            .formatted(action, answers.getProperty(action, "<" + action + "Result/>"));
+                            .formatted(action, answers.getProperty(key, "<" + action + "Result/>"));
             byte[] body = answer.getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", form.isEmpty() ? "application/json" : "text/xml");
             exchange.getResponseHeaders().set("X-Etcd-Cluster-Id", "1");

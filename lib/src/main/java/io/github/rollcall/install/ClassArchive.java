@@ -1,53 +1,44 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.TrainingRun;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What the JVM remembers of the classes of a training run: since JDK 25 an ahead-of-time cache (JEP 483, 514), before that a
- * class data archive (JEP 310). Of an ahead-of-time cache all classes are linked at each start, used or not: those that few runs
- * need are in a layer above it (JEP 350), from which each is loaded once it is asked for. Immutable.
+ * The archive of the classes that a tool loads in training, which makes the tool start faster. On JDK 25 and later it is an
+ * ahead-of-time cache (JEP 483 and 514), and before that a class data archive (JEP 310).
  *
- * @param tool whose command is trained
- * @param folder for the files {@code archive} and, where there is one, {@code layer}
+ * <p>The JVM links every class of an ahead-of-time cache at each start, whether it is used or not. Classes that few runs need are
+ * therefore in a layer above the cache (JEP 350), from which they are loaded on demand. Turning the linking off with
+ * {@code -XX:-AOTClassLinking} makes the start much slower.
+ *
+ * @param tool the name of the tool
+ * @param folder receives the file {@code archive} and, for some tools, {@code layer}
  */
+@NullMarked
 record ClassArchive(String tool, Path folder) {
-    /** Whether this JDK makes ahead-of-time caches, which also fit where they are moved to. */
+    /** True if this JDK makes ahead-of-time caches, which stay valid when they are moved. */
     static final boolean AHEAD_OF_TIME = Runtime.version().feature() >= 25;
 
-    /** Only G1, with some memory, can put objects into an archive; which collector reads them later does not matter. */
-    private static final String[] MAKING = {"-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmx512m"};
-    /** Exit codes that show that a tool did what it could. */
-    private static final List<Integer> EXPECTED = List.of(ExitCode.OK, ExitCode.UNAVAILABLE, ExitCode.TEMPORARY);
-    /** Discard, at which nothing listens. */
-    private static final String NOTHING = "127.0.0.1:9";
-    /** Where {@link CannedAnswers} are; the word becomes their port, also in command lines. */
-    private static final String ANSWERS = "http://127.0.0.1:PORT";
-
-    private static final String AWS = " --endpoint-url " + ANSWERS;
+    /** Only G1, with enough memory, can write objects to an archive. Any collector can read them later. */
+    static final List<String> MAKING = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmx512m");
 
     /**
-     * Records a training run and makes the archive of it. Where that fails, a full disk, for example, a warning is logged: without
-     * an archive a command is slower, and nothing else.
+     * Trains the tool and writes the archive. A failure, such as a full disk, is only logged, because the tool also works without
+     * an archive.
      *
-     * @return the command with the archive, or as it was where there is none
+     * @return the command that uses the archive, or the given command if there is no archive
      */
     JavaCommand train(JavaCommand command) throws IOException, InterruptedException {
         Log log = Log.of(tool);
         log.info("recording what it loads", "java", System.getProperty("java.version"));
         try {
-            record(command);
+            record(command, new TrainingProcess(command, Folders.make(folder.resolve("training"))));
             return using(command);
         } catch (IOException e) {
             log.warn("has no class archive, and will start slowly", "cause", RollcallException.reason(e));
@@ -60,36 +51,38 @@ record ClassArchive(String tool, Path folder) {
         }
     }
 
-    private void record(JavaCommand command) throws IOException, InterruptedException {
+    private void record(JavaCommand command, TrainingProcess training) throws IOException, InterruptedException {
+        TrainingPlan plan = TrainingPlan.of(tool);
         String archive = folder + "/archive";
         if (AHEAD_OF_TIME) {
-            // Without the profiles of methods, which only C2 would use.
-            String[] profiles = {"-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining"};
-            practise(command.with("-XX:AOTCacheOutput=" + archive).with(profiles), usualRuns());
+            // Only the second-tier compiler uses method profiles, and a short run is slower with that compiler.
+            String[] noProfiles = {"-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining"};
+            training.run(command.with("-XX:AOTCacheOutput=" + archive).with(noProfiles), plan.usual());
             if (!Files.exists(Path.of(archive))) {
-                // A JVM of its own puts the cache together; where that fails, the one that records still ends with 0.
+                // A second JVM assembles the cache. If it fails, the recording JVM still exits with 0.
                 throw new IOException("the JVM could not write it (disk full, for example); -v shows what it logs");
             }
-            if (!seldomRuns().isEmpty()) {
-                recordLayer(command);
+            if (!plan.seldom().isEmpty()) {
+                recordLayer(command, training, plan.seldom());
             }
         } else {
-            // Not at the exit of the training, in one step: the JVM would crash where such an archive is truncated.
-            String notes = folder + "/training/notes";
-            List<String> runs = new ArrayList<>(seldomRuns());
-            runs.addAll(usualRuns());
-            practise(command.with("-XX:DumpLoadedClassList=" + notes), runs);
-            String[] dump = {"-Xshare:dump", "-XX:SharedClassListFile=" + notes, "-XX:SharedArchiveFile=" + archive};
-            practise(command.with(MAKING).with(dump), List.of());
+            // -XX:ArchiveClassesAtExit would need one step only, but the JVM crashes if such an archive is truncated.
+            String classes = folder + "/training/classes";
+            List<String> runs = new ArrayList<>(plan.seldom());
+            runs.addAll(plan.usual());
+            training.run(command.with("-XX:DumpLoadedClassList=" + classes), runs);
+            String[] dump = {"-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + archive};
+            training.run(command.with(MAKING.toArray(String[]::new)).with(dump), List.of());
         }
     }
 
-    /** The archive is of use without it. */
-    private void recordLayer(JavaCommand command) throws IOException, InterruptedException {
+    /** A failure is only logged, because the archive is useful without the layer. */
+    private void recordLayer(JavaCommand command, TrainingProcess training, List<String> runs)
+            throws IOException, InterruptedException {
         try {
-            practise(using(command).with("-XX:ArchiveClassesAtExit=" + folder + "/layer"), seldomRuns());
+            training.run(using(command).with("-XX:ArchiveClassesAtExit=" + folder + "/layer"), runs);
         } catch (IOException e) {
-            Log.of(tool).warn("will start slowly with --slot", "cause", RollcallException.reason(e));
+            Log.of(tool).warn("will start slowly when it uses etcd", "cause", RollcallException.reason(e));
             Folders.delete(folder.resolve("layer"));
         }
     }
@@ -97,77 +90,10 @@ record ClassArchive(String tool, Path folder) {
     private JavaCommand using(JavaCommand command) {
         String layer = Files.exists(folder.resolve("layer")) ? ":" + folder + "/layer" : "";
         return command.with(
-                // At the address it was made for: its pages stay the file's, shared by all processes.
+                // Mapping the archive at its original address leaves its pages unmodified, so all processes share them.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:ArchiveRelocationMode=0",
-                // By -XX:AOTCache the JVM would look for profiles of methods, too, of which there are none.
+                // With -XX:AOTCache, the JVM would also spend time looking for method profiles, and there are none.
                 "-XX:SharedArchiveFile=" + folder + "/archive" + layer);
-    }
-
-    /**
-     * Takes the tool through some of its work, by {@link TrainingRun}, and ends a daemon once it is ready, or waits for etcd.
-     * It sees nothing but {@link CannedAnswers}. Neither etcd nor Docker answers.
-     *
-     * @throws IOException when it does something that was not expected
-     */
-    void practise(JavaCommand command, List<String> runs) throws IOException, InterruptedException {
-        Path scratch = Folders.make(folder.resolve("training"));
-        String last = "nothing";
-        try (CannedAnswers answers = new CannedAnswers()) {
-            List<String> line = command.line(TrainingRun.class.getName(), command.mainClass());
-            String port = String.valueOf(answers.port());
-            runs.forEach(run -> line.add(run.replace("PORT", port)));
-            ProcessBuilder builder =
-                    new ProcessBuilder(line).directory(scratch.toFile()).redirectErrorStream(true);
-            Map<String, String> environment = builder.environment();
-            environment.keySet().retainAll(List.of("PATH"));
-            environment.put("HOME", scratch.toString());
-            environment.put("LC_CTYPE", "C.UTF-8");
-            environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", ANSWERS.replace("PORT", port));
-            environment.put("ETCDCTL_ENDPOINTS", "http://" + NOTHING);
-            environment.put("NOTIFY_SOCKET", scratch + "/no-socket");
-            environment.put("JDK_AOT_VM_OPTIONS", String.join(" ", MAKING));
-            // A training ends with the pipe that it reads from: with this process, in whatever way that ends.
-            Process process = builder.start();
-            // Far more than it takes: on an instance without CPU credits a minute is soon over.
-            CompletableFuture.delayedExecutor(10, TimeUnit.MINUTES).execute(process::destroyForcibly);
-            BufferedReader output = process.inputReader();
-            for (String text = output.readLine(); text != null; text = output.readLine()) {
-                Log.of("training").debug(text);
-                // elb-presence is ready only after 10 s, because it finds its instance registered.
-                if (text.matches("etcd: .*retrying|.*: (ready|health state=healthy)\\b.*")) {
-                    // Not Process.destroy(), which would close the pipe of what it logs after that.
-                    process.toHandle().destroy();
-                }
-                last = text;
-            }
-            if (!EXPECTED.contains(process.waitFor())) {
-                throw new IOException("exit " + process.exitValue() + " in training, whose last line was: " + last);
-            }
-        }
-    }
-
-    /** Command lines that need what few others do, with single spaces between words. */
-    private List<String> seldomRuns() {
-        return tool.equals("clustercron") ? List.of("-v --slot 1h --job one" + AWS + " elb web true") : List.of();
-    }
-
-    /** All other command lines that are trained; only the last one may be a daemon's. */
-    List<String> usualRuns() {
-        String both = " --elb web --target-group api" + AWS;
-        String http = " --http 127.0.0.1:0";
-        return switch (tool) {
-            case "elb-presence" -> List.of("--status" + both, "--drain-timeout 1s" + both + http);
-            case "clustercron" -> List.of("-v -o" + AWS + " alb api true", "-v -o" + AWS + " elb web true");
-            case "lbmanager" -> List.of("run" + AWS + http);
-            case "etcd-aws-cluster" ->
-                List.of(
-                        // Ports that take connections, or nothing of jetcd would be loaded.
-                        "--client --asg group --wait 0 --client-port 9 --peer-port PORT --endpoints " + ANSWERS + AWS,
-                        // The group is asked for, as on a node.
-                        "--data-dir no-data --wait 1s --client-port 9 --peer-port 10" + AWS);
-            case "etcd-presence" -> List.of("--all --docker-host tcp://" + NOTHING + http);
-            default -> List.of("--version");
-        };
     }
 }

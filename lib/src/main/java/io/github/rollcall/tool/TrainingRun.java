@@ -2,6 +2,7 @@ package io.github.rollcall.tool;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 
 /**
  * Runs a tool several times in one JVM, one command line after another, so that the class archive that is recorded meanwhile
@@ -9,6 +10,8 @@ import java.io.OutputStream;
  * started it.
  */
 public final class TrainingRun {
+    private static final Duration LONGEST_LAST_RUN = Duration.ofSeconds(60);
+
     private TrainingRun() {}
 
     /**
@@ -30,10 +33,18 @@ public final class TrainingRun {
                 System.exit(code);
             }
         }
+        new DaemonThreads("training").newThread(TrainingRun::endLateDaemon).start();
         // As a process, with signals.
         var main = tool.getDeclaredMethod("main", String[].class);
         main.setAccessible(true);
         main.invoke(null, (Object) args[args.length - 1].split(" "));
+    }
+
+    /** Ends a daemon that the installer has not recognized as ready. A normal exit still writes what the JVM recorded. */
+    private static void endLateDaemon() {
+        Shutdown.byCode().sleep(LONGEST_LAST_RUN);
+        System.err.println("training: the tool did not report readiness; ending it");
+        System.exit(ExitCode.TEMPORARY);
     }
 
     private static void endWithStandardInput() {

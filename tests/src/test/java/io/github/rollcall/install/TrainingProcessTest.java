@@ -3,33 +3,55 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.tool.Log;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.logging.Level;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Of the tools that no other test installs; without the archive that is made of their training, which takes much longer. */
+/** Runs the training of each tool, without writing the archive, which takes much longer. */
 public class TrainingProcessTest {
     /** For a JVM that is to have no more than that of a bundle. */
     public static final String MODULES = "--limit-modules=" + Bundle.MODULES;
 
+    /** Each listed class is loaded only after a successful response, or after a decision that needs one. */
     @ParameterizedTest
-    @ValueSource(strings = {"etcd-aws-cluster", "etcd-presence", "lbmanager"})
-    void aToolDoesWhatItIsTrainedForWithTheModulesOfABundle(String tool, @TempDir Path folder) throws Exception {
-        JavaCommand command = ToolSource.of(ToolRunner.built().toString()).build(tool);
-        ClassArchive archive = new ClassArchive(tool, folder);
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "etcd-aws-cluster | jetcd.cluster.MemberAddResponse;httpserver.ServerImpl | CLUSTER_STATE=new",
+                "etcd-presence    | jetcd.kv.TxnResponse            | : ready",
+                "lbmanager        | jetcd.kv.GetResponse;RegisterInstancesWithLoadBalancerResponse;RegisterTargetsResponse | : ready",
+                "elb-presence     | DeregisterTargetsResponse       | ''",
+                "clustercron      | jetcd.kv.TxnResponse;JobReport  | has the slot;exit 0",
+            })
+    void aToolDoesWhatItIsTrainedForWithTheModulesOfABundle(
+            String tool, String classes, String output, @TempDir Path folder) throws Exception {
+        JavaCommand command =
+                ToolSource.of(ToolRunner.built().toString()).build(tool).with(MODULES);
+        TrainingPlan plan = TrainingPlan.of(tool);
+        List<String> runs =
+                Stream.concat(plan.seldom().stream(), plan.usual().stream()).toList();
         Path loaded = folder.resolve("loaded");
 
-        archive.practise(command.with(MODULES, "-Xlog:class+load:file=" + loaded), archive.usualRuns());
+        String log;
+        try (InProcess.Recording recording = new InProcess.Recording()) {
+            Log.configure(Log.Format.text, Level.FINE);
+            new TrainingProcess(command, folder).run(command.with("-Xlog:class+load:file=" + loaded), runs);
+            log = recording.err();
+        }
 
-        assertThat(Files.readString(loaded).contains("io.grpc.netty.NettyClientHandler "))
-                .as("whether the archive would have what a connection to etcd takes")
-                .isTrue();
+        assertThat(log).contains(output.split(";")).doesNotContain("did not report readiness");
+        String all = Files.readString(loaded);
+        assertThat(classes.split(";")).as(log).allMatch(name -> all.contains("." + name + " "));
     }
 
     @Test
@@ -37,7 +59,8 @@ public class TrainingProcessTest {
     void anArchiveStaysWhereTheLayerAboveItFails(@TempDir Path folder) throws Exception {
         assumeTrue(ClassArchive.AHEAD_OF_TIME, "before JDK 25 there is no layer");
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
-        Folders.write(java, "#!/bin/sh\ncase $* in *AtExit=*) exit 1 ;; esac\ntouch %s/archive\n".formatted(folder));
+        Folders.write(
+                java, "#!/bin/sh\ncase $* in *AtExit=*) exit 1 ;; esac\n/bin/touch %s/archive\n".formatted(folder));
 
         JavaCommand trained = new ClassArchive("clustercron", folder)
                 .train(new JavaCommand(folder, List.of(), List.of(), "ClusterCron"));

@@ -1,0 +1,73 @@
+package io.github.rollcall.install;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The command lines that a tool is trained with. Words are separated by single spaces, and {@link TrainingProcess} replaces the
+ * placeholders. Only the last line of a list may start a daemon.
+ *
+ * @param usual what most starts of the tool do
+ * @param seldom what needs many classes that a usual start must not pay for
+ */
+@NullMarked
+record TrainingPlan(List<String> usual, List<String> seldom) {
+    /** The address of {@link CannedAnswers}. */
+    static final String ANSWERS = "{answers}";
+    /** The client URL of the stand-in for etcd. */
+    static final String ETCD = "{etcd}";
+    /** Two ports on loopback that refuse connections, as those of an etcd that has not started do. */
+    static final String CLIENT_PORT = "{client-port}";
+
+    static final String PEER_PORT = "{peer-port}";
+
+    /** The keys in the stand-in for etcd. The canned load balancers have the first instance, but not the second. */
+    static final List<String> KEYS = List.of(
+            "/lbManager/elb/us-east-1/web/multiple/i-0a0a0a0a0a0a0a0a0",
+            "/lbManager/elb/us-east-1/web/multiple/i-0b0b0b0b0b0b0b0b0",
+            "/lbManager/alb/us-east-1/api/multiple/i-0a0a0a0a0a0a0a0a0",
+            "/lbManager/alb/us-east-1/api/multiple/i-0b0b0b0b0b0b0b0b0");
+
+    static TrainingPlan of(String tool) {
+        String aws = " --endpoint-url http://" + ANSWERS;
+        String etcd = " --endpoints " + ETCD;
+        String http = " --http 127.0.0.1:0";
+        String targets = " --elb web --target-group api" + aws;
+        String node = " --wait 0s --peer-timeout 5s --client-port " + CLIENT_PORT + " --peer-port " + PEER_PORT + aws;
+        String member = " --data-dir no-data --listen private" + node;
+        return switch (tool) {
+            case "elb-presence" -> usually("--status" + targets, "--drain-timeout 1s" + targets + http);
+            case "clustercron" ->
+                new TrainingPlan(
+                        List.of("-v -o" + aws + " alb api /bin/true", "-v -o" + aws + " elb web /bin/true"),
+                        List.of(
+                                "-v --slot 1h --job one --no-overlap --keep-output --ping http://" + ANSWERS + "/ping"
+                                        + etcd + aws + " elb web /bin/true",
+                                "jobs" + etcd));
+            case "lbmanager" ->
+                usually(
+                        // On a slow machine the first call to etcd can time out, so a less important line comes first.
+                        "status" + etcd + aws,
+                        "plan" + etcd + aws,
+                        "run --once" + etcd + aws,
+                        "run" + etcd + aws + http);
+            case "etcd-aws-cluster" ->
+                usually(
+                        // The first of these two lines absorbs a timeout on a slow machine.
+                        "--client --asg group" + node + etcd,
+                        "--client --asg group" + node + etcd,
+                        // The other instance of this group is not up, so this one offers to create a cluster, and
+                        // waits.
+                        "--asg pair" + member,
+                        // This group has one instance. Without an endpoint it creates a cluster, and with one it joins.
+                        member.strip(),
+                        "--learner --output environment" + member + etcd);
+            case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + etcd + http);
+            default -> usually("--version");
+        };
+    }
+
+    private static TrainingPlan usually(String... lines) {
+        return new TrainingPlan(List.of(lines), List.of());
+    }
+}

@@ -1,0 +1,154 @@
+package io.github.rollcall.install;
+
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.TrainingRun;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs a tool through {@link TrainingRun} against stand-ins for AWS, the metadata service, Docker and etcd. Every address that the
+ * tool is given is on loopback and belongs to this object, so training never touches a service of the host. Not thread-safe.
+ */
+@NullMarked
+final class TrainingProcess {
+    /** Exit codes that show that the tool ran. A slow machine can cause timeouts, and the archive is still useful then. */
+    private static final List<Integer> EXPECTED = List.of(ExitCode.OK, ExitCode.UNAVAILABLE, ExitCode.TEMPORARY);
+
+    /** elb-presence finds its instance registered and would report readiness only 10 s later, so its health counts too. */
+    private static final Pattern READY = Pattern.compile(": (ready|health state=healthy)\\b");
+
+    /** An instance without CPU credits can take minutes. */
+    private static final Duration LONGEST = Duration.ofMinutes(10);
+
+    private final JavaCommand tool;
+    private final Path scratch;
+    private final Log log = Log.of("training");
+
+    /**
+     * Prepares the training of a tool.
+     *
+     * @param tool the command without options for recording; the stand-in for etcd uses its class path
+     * @param scratch an existing folder that serves as the working and home directory
+     */
+    TrainingProcess(JavaCommand tool, Path scratch) {
+        this.tool = tool;
+        this.scratch = scratch;
+    }
+
+    /**
+     * Runs the command lines of a {@link TrainingPlan} in one JVM, and stops a daemon once it is ready.
+     *
+     * @param command the tool with the options for recording
+     * @throws IOException if the JVM exits with an unexpected code
+     */
+    void run(JavaCommand command, List<String> runs) throws IOException, InterruptedException {
+        Optional<Process> etcd = Optional.empty();
+        try (CannedAnswers answers = new CannedAnswers();
+                Socket client = reservePort();
+                Socket peer = reservePort()) {
+            String address = "127.0.0.1:" + answers.port();
+            String refusing = "http://127.0.0.1:" + client.getLocalPort();
+            if (runs.stream().anyMatch(run -> run.contains(TrainingPlan.ETCD))) {
+                etcd = Optional.of(startEtcd("http://" + address));
+            }
+            String etcdUrl = etcd.isPresent() ? urlOf(etcd.get(), refusing) : refusing;
+            List<String> line = command.line(TrainingRun.class.getName(), command.mainClass());
+            runs.forEach(run -> line.add(run.replace(TrainingPlan.ANSWERS, address)
+                    .replace(TrainingPlan.ETCD, etcdUrl)
+                    .replace(TrainingPlan.CLIENT_PORT, String.valueOf(client.getLocalPort()))
+                    .replace(TrainingPlan.PEER_PORT, String.valueOf(peer.getLocalPort()))));
+            ProcessBuilder builder = isolated(line).redirectErrorStream(true);
+            builder.environment().put("AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://" + address);
+            builder.environment().put("AWS_ENDPOINT_URL", "http://" + address);
+            builder.environment().put("ETCDCTL_ENDPOINTS", refusing);
+            supervise(builder.start());
+        } finally {
+            etcd.ifPresent(Process::destroyForcibly);
+        }
+    }
+
+    /** Binds a port without listening. It refuses connections, and the system assigns it to no other process. */
+    private static Socket reservePort() throws IOException {
+        Socket socket = new Socket();
+        socket.setReuseAddress(true);
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return socket;
+    }
+
+    /** Both processes exit when their standard input ends, so neither outlives the installer. */
+    private ProcessBuilder isolated(List<String> line) {
+        ProcessBuilder builder = new ProcessBuilder(line).directory(scratch.toFile());
+        Map<String, String> environment = builder.environment();
+        environment.clear();
+        // etcd-aws-cluster would refuse to join the canned cluster if it found an etcd of another version.
+        environment.put("PATH", scratch + "/no-programs");
+        environment.put("HOME", scratch.toString());
+        // Without this, the host's /etc/boto.cfg could name an endpoint or credentials.
+        environment.put("BOTO_CONFIG", scratch + "/no-boto-config");
+        environment.put("LC_CTYPE", "C.UTF-8");
+        environment.put("NOTIFY_SOCKET", scratch + "/no-socket");
+        environment.put("JDK_AOT_VM_OPTIONS", String.join(" ", ClassArchive.MAKING));
+        return builder;
+    }
+
+    private Process startEtcd(String peerUrl) throws IOException {
+        List<String> line = tool.line("io.github.rollcall.etcd.CannedEtcd", peerUrl);
+        line.addAll(TrainingPlan.KEYS);
+        Process etcd = isolated(line).redirectError(Redirect.DISCARD).start();
+        after(LONGEST, etcd::destroyForcibly);
+        return etcd;
+    }
+
+    /** Returns the URL that the stand-in prints. If it did not start, the tool is trained with an etcd that is unreachable. */
+    private String urlOf(Process etcd, String refusing) throws IOException {
+        BufferedReader output = etcd.inputReader();
+        // The JVM can print warnings on standard output.
+        for (String text = output.readLine(); text != null; text = output.readLine()) {
+            if (text.startsWith("http://127.0.0.1:")) {
+                return text;
+            }
+        }
+        log.warn("the stand-in for etcd did not start, so calls to etcd will start more slowly");
+        return refusing;
+    }
+
+    private void supervise(Process process) throws IOException, InterruptedException {
+        after(LONGEST, process::destroyForcibly);
+        boolean isStopping = false;
+        String last = "nothing";
+        BufferedReader output = process.inputReader();
+        for (String text = output.readLine(); text != null; text = output.readLine()) {
+            log.debug(text);
+            last = text;
+            if (!isStopping && READY.matcher(text).find()) {
+                // A second signal would end the JVM before it has written what it recorded.
+                isStopping = true;
+                // Process.destroy() would also close the pipe, and the rest of the log would be lost.
+                process.toHandle().destroy();
+            }
+        }
+        if (!EXPECTED.contains(process.waitFor())) {
+            throw new IOException(
+                    "the training run exited with " + process.exitValue() + "; its last line was: " + last);
+        }
+    }
+
+    private static void after(Duration time, Runnable action) {
+        CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(action);
+    }
+}
