@@ -119,22 +119,18 @@ class ClusterCron extends Tool {
 
     @Override
     public Integer call() {
-        AwsClients clients = aws.clients(identity.metadata());
+        AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
         Supplier<List<MemberHealth>> health = () -> job.health(clients);
         ClusterCronService service = new ClusterCronService(
                 job,
                 identity::instance,
-                caching ? () -> cached(clients.region(), health) : health,
+                caching ? () -> new HealthCache(environment()).get(job.scopedCacheEntry(clients), health) : health,
                 () -> etcd.connect(Duration.ofSeconds(2)),
                 stopOnSignals());
         if (syslog) {
             Log.toSyslog("clustercron");
         }
         return explain ? service.explain(System.out) : service.run();
-    }
-
-    private List<MemberHealth> cached(String region, Supplier<List<MemberHealth>> health) {
-        return new HealthCache(environment()).get(job.cacheEntry(region), health);
     }
 
     /** The subcommands have their own root, so that the start of a job does not pay for them. */

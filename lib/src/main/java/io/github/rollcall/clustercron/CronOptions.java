@@ -163,7 +163,12 @@ public final class CronOptions extends OptionGroup {
                 : TargetGroupClient.health(aws, TargetGroupClient.Ref.parse(name));
     }
 
-    /** Returns the key of the load balancer in a {@link HealthCache}. */
+    /** Returns the key of the load balancer in a {@link HealthCache}. It differs for each AWS identity, endpoint and region. */
+    public String scopedCacheEntry(AwsClients aws) {
+        return cacheEntry(aws.region()) + " " + aws.cacheScope();
+    }
+
+    /** Returns a cache key that does not distinguish AWS accounts or endpoints. Prefer {@link #scopedCacheEntry}. */
     public String cacheEntry(String region) {
         return String.join(" ", kind == Kind.elb ? "elb" : "tg", region, name);
     }

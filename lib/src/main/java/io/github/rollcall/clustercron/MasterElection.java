@@ -27,10 +27,9 @@ import java.util.function.Predicate;
 public record MasterElection(List<MemberHealth> members, String master, String self, String rule) {
     private static final Predicate<MemberHealth> IN_SERVICE = h -> h.state() == State.IN_SERVICE;
 
-    /** A transient error of AWS hides the health. A target without health checks is {@code unavailable} too, but permanently. */
-    private static final Predicate<MemberHealth> IN_DOUBT = h -> h.state() == State.UNKNOWN
-            && ("Unknown".equals(h.word())
-                    || ("unavailable".equals(h.word()) && !h.words().contains("Target.HealthCheckDisabled")));
+    /** A transient error of AWS hides the health. A state that this version does not know could last, so it is no doubt. */
+    private static final Predicate<MemberHealth> IN_DOUBT =
+            h -> h.isTemporarilyUnknown() && ("Unknown".equals(h.word()) || "unavailable".equals(h.word()));
 
     /**
      * Chooses the master of members in any order.

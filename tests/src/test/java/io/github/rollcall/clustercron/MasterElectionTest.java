@@ -78,8 +78,26 @@ class MasterElectionTest {
         assertThat(MasterElection.of(both, instance("i-0b"), null).isEligible()).isTrue();
         assertThat(choose("i-0c", inDoubt("i-0c"), healthy).master()).isEqualTo("i-0b");
         assertThat(choose("i-0b", member("i-0a", State.UNKNOWN), healthy).master())
-                .as("a target that is unavailable")
+                .as("a state that this version does not know")
                 .isEqualTo("i-0b");
+    }
+
+    @Test
+    void anUnavailableTargetIsADoubtUnlessItHasNoHealthChecks() {
+        MemberHealth healthy = member("i-0b", State.IN_SERVICE);
+        for (String self : List.of("i-0a", "i-0b")) {
+            assertThatThrownBy(() -> choose(self, unavailable("Elb.InternalError"), healthy))
+                    .as("%s neither runs nor skips", self)
+                    .hasMessageContaining("i-0a may be master");
+        }
+
+        assertThat(choose("i-0b", unavailable("Target.HealthCheckDisabled"), healthy)
+                        .isMaster())
+                .isTrue();
+    }
+
+    private static MemberHealth unavailable(String reason) {
+        return new MemberHealth(new Member("i-0a", 80), State.UNKNOWN, "unavailable", reason);
     }
 
     private static MemberHealth inDoubt(String id) {

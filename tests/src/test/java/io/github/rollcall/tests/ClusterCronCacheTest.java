@@ -9,11 +9,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.clustercron.HealthCache;
+import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +91,63 @@ class ClusterCronCacheTest extends ClusterCronScene {
         assertThat(PosixFilePermissions.toString(
                         Files.getPosixFilePermissions(usualFile().getParent())))
                 .isEqualTo("rwx------");
+    }
+
+    @Test
+    void aResponseForAnotherAccountOrEndpointIsNotUsed() {
+        aws.answer("DescribeInstanceHealth", 1, instanceHealth(second, "InService", "N/A", "N/A"));
+        Run otherAccount = on(first, "-c", "elb", web)
+                .env("AWS_ACCESS_KEY_ID", "AKIAOTHERACCOUNT")
+                .run();
+        assertThat(otherAccount.exit()).isEqualTo(1);
+        assertAsks(1, null);
+
+        try (AwsProxy elsewhere = AwsProxy.before(moto)) {
+            InProcess.script("ClusterCron")
+                    .env("HOME", folder.toString())
+                    .env("XDG_CACHE_HOME", null)
+                    .args("--endpoint-url", elsewhere.url().toString(), "--aws-timeout=30s")
+                    .args("--instance-id", first, "-c", "elb", web)
+                    .run();
+            assertThat(elsewhere.calls(ANY)).isEqualTo(1);
+        }
+        assertAsks(0, null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
+    void anIniFileIsReadAsPeopleSaveIt(String encoding) throws IOException {
+        String text = "[Cache]\r\nFileName = \"~/my cache.json\" ; quoted\r\nEXPIRE_TIME = 600 # ten minutes\r\n"
+                + "[other]\r\nexpire_time = 0\r\n";
+        Files.write(folder.resolve(".clustercron.ini"), text.getBytes(encoding));
+
+        assertAsks(1, null);
+        assertAsks(0, null);
+        assertThat(folder.resolve("my cache.json")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"expire_time = 5", "[cache]\nsome prose", "{\"cache\": {}}"})
+    void aFileThatIsNotAnIniFileIsRejected(String text) throws IOException {
+        Files.writeString(folder.resolve(".clustercron.ini"), text);
+
+        Run run = run(first, "elb", web);
+
+        assertThat(run.exit()).isEqualTo(65);
+        assertThat(run.err()).contains(".clustercron.ini is not a valid ini file: line ");
+    }
+
+    @Test
+    void filesBeyondTheirLimitsAreNamedAndLeftAlone() throws IOException {
+        assertAsks(1, null);
+        Files.writeString(usualFile(), " ".repeat(5_000_000), StandardOpenOption.APPEND);
+        assertAsks(1, "clustercron_cache.json: is larger than the limit of 4 MiB");
+        assertThat(Files.size(usualFile())).isGreaterThan(5_000_000);
+
+        ini("#".repeat(2_000_000));
+        Run run = run(first, "elb", web);
+        assertThat(run.exit()).isEqualTo(65);
+        assertThat(run.err()).contains(".clustercron.ini is larger than the limit");
     }
 
     @Test

@@ -10,6 +10,8 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +58,24 @@ class ClusterCronTest extends ClusterCronScene {
         assertThat(exit(first, "elb", web)).isEqualTo(1);
         assertThat(exit(second, "elb", web)).isEqualTo(1);
         assertThat(exit(third, "elb", web)).isZero();
+    }
+
+    @Test
+    void theOriginalsBotoFileSetsTheKeysAndTheRetries() throws IOException {
+        String web = classic();
+        Path boto = Files.writeString(
+                folder.resolve(".boto"),
+                "[Credentials]\naws_access_key_id = AKIAFROMBOTO\naws_secret_access_key = x\n[Boto]\nnum_retries = 3\n");
+        aws.unavailable(ANY, 3);
+
+        Run run = on(first, "elb", web)
+                .env("BOTO_CONFIG", boto.toString())
+                .env("AWS_ACCESS_KEY_ID", null)
+                .env("AWS_SECRET_ACCESS_KEY", null)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(aws.accessKeys()).containsOnly("AKIAFROMBOTO");
     }
 
     @Test
@@ -222,7 +242,7 @@ class ClusterCronTest extends ClusterCronScene {
         "refused,     77, refused by AWS",
         "unavailable, 69, AWS returned a server error: Service is unavailable",
         "cut,         69, AWS cannot be reached",
-        "silent,      69, AWS did not answer within --aws-timeout",
+        "silent,      69, AWS did not respond within --aws-timeout",
         "missing,     78, not found",
     })
     void anUnanswerableQuestionIsNeverOneAndOnErrorDecides(String what, int code, String sentence) {
@@ -299,6 +319,13 @@ class ClusterCronTest extends ClusterCronScene {
                 "--on-error panic elb web | --on-error",
                 "--slot 1s --job j elb web | --slot is 1s: expected at least 2s",
                 "--slot 1m elb web | --slot needs --job",
+                "--no-overlap elb web true | --no-overlap requires --job",
+                "--no-overlap --job j --slot 1m elb web | --no-overlap requires a command",
+                "--retries -1 elb web true | --retries is -1: expected 0 to 1000",
+                "--time-zone UTC elb web true | --time-zone requires --slot",
+                "--slot 1d --time-zone Berlin elb web true | --time-zone is 'Berlin': expected a name",
+                "--expect-every 1h elb web true | --expect-every requires --job or --slot",
+                "--keep-output elb web true | --keep-output requires --job, --slot or --ping",
                 "--grace 5s elb web | --grace requires --slot",
                 "--job j elb web | --job goes with --slot",
                 "--slot 1m --grace 1m elb web true | --grace is 60s: expected less than --slot, 60s",
