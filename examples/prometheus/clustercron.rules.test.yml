@@ -1,0 +1,57 @@
+rule_files: [clustercron.rules.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'rollcall_cron_last_exit_code{cron_job="report",instance="a"}', values: "0 0 3 3 0"}
+      - {series: 'rollcall_cron_last_exit_code{cron_job="report",instance="b"}', values: "0 0 3 3 0"}
+      - {series: 'rollcall_cron_state{cron_job="report",state="paused",instance="a"}', values: "0x4"}
+      - {series: 'rollcall_cron_last_exit_code{cron_job="stopped",instance="a"}', values: "1x4"}
+      - {series: 'rollcall_cron_state{cron_job="stopped",state="paused",instance="a"}', values: "1x4"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RollcallCronJobFailed, exp_alerts: []}
+      - eval_time: 2m
+        alertname: RollcallCronJobFailed
+        exp_alerts:
+          - exp_labels: {severity: page, cron_job: report}
+            exp_annotations:
+              summary: "The last run of report exited with 3"
+              runbook: "clustercron history JOB shows the node, and the output if the job has --keep-output."
+      - {eval_time: 4m, alertname: RollcallCronJobFailed, exp_alerts: []}
+  - interval: 1m
+    input_series:
+      - {series: 'rollcall_cron_state{cron_job="report",state="lost"}', values: "0 1"}
+      - {series: 'rollcall_cron_state{cron_job="report",state="running"}', values: "1 0"}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: RollcallCronJobLost, exp_alerts: []}
+      - eval_time: 1m
+        alertname: RollcallCronJobLost
+        exp_alerts:
+          - exp_labels: {severity: page, cron_job: report}
+            exp_annotations:
+              summary: "The node that ran report did not report a result"
+              runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
+  - interval: 1m
+    input_series:
+      - {series: 'rollcall_cron_overdue{cron_job="report"}', values: "0 1 1 1"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RollcallCronJobOverdue, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RollcallCronJobOverdue
+        exp_alerts:
+          - exp_labels: {severity: page, cron_job: report}
+            exp_annotations:
+              summary: "report has not succeeded within its --expect-every"
+              runbook: "clustercron jobs shows whether a run hangs. If no run started, check cron and the master with clustercron --explain."
+  - interval: 1m
+    input_series:
+      - {series: 'rollcall_cron_report_timestamp_seconds', values: "0 60 120x15"}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: RollcallCronReportStale, exp_alerts: []}
+      - eval_time: 13m
+        alertname: RollcallCronReportStale
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "The clustercron metrics are more than 10 minutes old"
+              runbook: "Run clustercron jobs on the exporting node. If etcd is unreachable, jobs that use it do not run either."

@@ -1,0 +1,31 @@
+# Alerts for the metrics that `clustercron jobs --prometheus` writes for the node exporter's textfile collector.
+# Several nodes may export the same jobs, so each rule aggregates by job.
+groups:
+  - name: clustercron
+    rules:
+      - alert: RollcallCronJobFailed
+        # The exit code stays while the next run is going, so the alert does not resolve until a run succeeds.
+        expr: max by (cron_job) (rollcall_cron_last_exit_code) > 0 unless on (cron_job) rollcall_cron_state{state="paused"} == 1
+        labels: {severity: page}
+        annotations:
+          summary: "The last run of {{ $labels.cron_job }} exited with {{ $value }}"
+          runbook: "clustercron history JOB shows the node, and the output if the job has --keep-output."
+      - alert: RollcallCronJobLost
+        expr: max by (cron_job) (rollcall_cron_state{state="lost"}) == 1
+        labels: {severity: page}
+        annotations:
+          summary: "The node that ran {{ $labels.cron_job }} did not report a result"
+          runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
+      - alert: RollcallCronJobOverdue
+        expr: max by (cron_job) (rollcall_cron_overdue) == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.cron_job }} has not succeeded within its --expect-every"
+          runbook: "clustercron jobs shows whether a run hangs. If no run started, check cron and the master with clustercron --explain."
+      - alert: RollcallCronReportStale
+        expr: time() - max(rollcall_cron_report_timestamp_seconds) > 600
+        labels: {severity: page}
+        annotations:
+          summary: "The clustercron metrics are more than 10 minutes old"
+          runbook: "Run clustercron jobs on the exporting node. If etcd is unreachable, jobs that use it do not run either."

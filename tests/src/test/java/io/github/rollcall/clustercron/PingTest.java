@@ -1,0 +1,143 @@
+package io.github.rollcall.clustercron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.harness.InProcess.Run;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code --ping} against a server that records its requests. */
+class PingTest extends JobScene {
+    private static final String SECRET = "5c1f0b7e-secret";
+
+    private record Request(String uri, String body, String authorization) {}
+
+    private final List<Request> requests = new CopyOnWriteArrayList<>();
+    private final Queue<Integer> statuses = new ConcurrentLinkedQueue<>();
+    private HttpServer server;
+
+    @BeforeEach
+    void startServer() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                String login = exchange.getRequestHeaders().getFirst("Authorization");
+                requests.add(new Request(exchange.getRequestURI().toString(), body, login));
+                exchange.sendResponseHeaders(Objects.requireNonNullElse(statuses.poll(), 200), -1);
+            }
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stopServer() {
+        server.stop(0);
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort() + "/" + SECRET;
+    }
+
+    private List<String> signals() {
+        return requests.stream().map(r -> r.uri().replaceAll(".*/|\\?.*", "")).toList();
+    }
+
+    @Test
+    void theStartAndTheExitCodeAreReportedOnceWithOneRunId() {
+        Run run = job("-vv --retries 1 --retry-delay 0 --ping " + url(), "echo private; exit 3")
+                .run();
+
+        assertThat(run.exit()).isEqualTo(3);
+        assertThat(run.err()).doesNotContain(SECRET);
+        UUID id = UUID.fromString(requests.get(0).uri().replaceFirst(".*rid=", ""));
+        assertThat(requests)
+                .containsExactly(
+                        new Request("/" + SECRET + "/start?rid=" + id, "", null),
+                        new Request("/" + SECRET + "/3?rid=" + id, "", null));
+    }
+
+    @Test
+    void theVariableWorksWithALoginAQueryAndTheOutput() {
+        String url = url().replace("://", "://me:p%40ss@") + "/?create=1\r";
+
+        job("--keep-output", "echo über").env("CLUSTERCRON_PING_URL", url).run();
+
+        assertThat(requests).hasSize(2);
+        assertThat(requests.get(1).uri()).startsWith("/" + SECRET + "/0?create=1&rid=");
+        assertThat(requests.get(1).body()).isEqualTo("über\n");
+        assertThat(requests.get(1).authorization()).isEqualTo("Basic bWU6cEBzcw==");
+    }
+
+    @Test
+    void aNodeThatDoesNotRunTheJobSendsNothing() {
+        job("--job a --slot 1d", "true").run();
+        control("pause", "b");
+
+        assertThat(tool().args(line(other, "--ping " + url(), "true")).run().exit())
+                .isEqualTo(1);
+        assertThat(job("--job a --slot 1d --ping " + url(), "true").run().exit())
+                .isEqualTo(1);
+        assertThat(job("--job b --ping " + url(), "true").run().exit()).isEqualTo(1);
+        assertThat(job("--explain --ping " + url(), "true").run().exit()).isZero();
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aTransientFailureIsRetried() {
+        statuses.addAll(List.of(200, 503, 429));
+
+        Run run = job("--ping " + url(), "true").run();
+
+        assertThat(run.err()).isEmpty();
+        assertThat(signals()).containsExactly("start", "0", "0", "0");
+    }
+
+    @Test
+    void aRejectedPingIsLoggedWithoutTheUrl() {
+        statuses.addAll(List.of(404, 404));
+
+        Run run = job("-vv --ping " + url(), "true").run();
+
+        assertThat(run.exit()).isZero();
+        assertThat(run.err())
+                .contains("could not report the exit code: HTTP status 404")
+                .doesNotContain(SECRET);
+        assertThat(signals()).containsExactly("start", "0");
+    }
+
+    @Test
+    void aServerThatNeverRespondsDoesNotChangeTheResult() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            Run run = job("--ping http://127.0.0.1:" + silent.getLocalPort() + "/" + SECRET, "exit 3")
+                    .run();
+
+            assertThat(run.exit()).isEqualTo(3);
+            assertThat(run.err()).isEqualTo("ping: error: could not report the exit code: no response within 5s\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ftp://127.0.0.1/", "http:///", "http://127.0.0.1:99999/", "http://127.0.0.1/^"})
+    void anInvalidUrlIsRejectedWithoutBeingShown(String start) {
+        Run run = job("-vv --ping " + start + SECRET, "true").run();
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("--ping is not valid").doesNotContain(SECRET);
+    }
+}
