@@ -1,6 +1,7 @@
 #cloud-config
-# As clustercron.yaml, with the whole script in it, to be read and changed here. JBang is fetched from jbang.dev, libraries from
-# Maven Central, Rollcall's from your web server. `./jbang publish` writes your URL and the script into this file.
+# Like clustercron.yaml, but with the whole script in the user data, where you can read and change it. JBang comes from jbang.dev,
+# the dependencies from Maven Central, and the Rollcall library from your web server.
+# `./jbang publish` writes your URL and the script into this file.
 package_update: true
 # For Debian and Ubuntu. On Amazon Linux 2023: cronie, java-17-amazon-corretto-devel, no curl (curl-minimal is there).
 packages:
@@ -23,6 +24,10 @@ write_files:
 runcmd:
   - |
     set -e
+    # On Ubuntu 22.04 the default JDK is Java 11.
+    has_jdk() { javac -version 2>&1 | grep -Eq '^javac (1[7-9]|[2-9][0-9])'; }
+    has_jdk || DEBIAN_FRONTEND=noninteractive apt-get install -y openjdk-17-jdk-headless || true
+    has_jdk || { echo 'Rollcall needs JDK 17 or later: install one, or use a bundle' >&2; exit 1; }
     export HOME=/root
     curl -fsSL --retry 10 --retry-connrefused https://sh.jbang.dev | bash -s - app setup
     export PATH=$HOME/.jbang/bin:$PATH

@@ -1,9 +1,9 @@
 #cloud-config
-# An instance behind the load balancer "web" with a cron job that runs on one healthy instance of it, and never twice. Its
-# role needs examples/iam/clustercron.json. chrony comes with the image; without it the clocks have to be kept otherwise.
-# etcd.example.com stands for a DNS name with the addresses of all members of your etcd.
-# A bundle of the tool from your web server, with its own Java: the tool needs nothing else. `./jbang publish` makes it, and
-# writes your URL and the version into this file.
+# An instance behind the load balancer "web", with an hourly job that runs at most once, on one healthy instance.
+# The instance's role needs examples/iam/clustercron.json. The clocks must be synchronized; most images include chrony.
+# Replace etcd.example.com with a DNS name that resolves to all members of your etcd cluster.
+# The tool comes from your web server as a bundle that includes Java. `./jbang publish` builds the bundle and writes your URL and
+# the version into this file.
 package_update: true
 # For Debian and Ubuntu. On Amazon Linux 2023: cronie, no curl (curl-minimal is there).
 packages:

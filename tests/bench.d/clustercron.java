@@ -45,7 +45,7 @@ class ClusterCronBench {
                     + " head -n 1)\" = \"$2\" ]";
 
     public static void main(String... args) throws Exception {
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 7;
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
         Measurements measured = new Measurements();
         Path caches = Files.createTempDirectory("rollcall-bench");
         try (Moto moto = Moto.start();
@@ -59,6 +59,8 @@ class ClusterCronBench {
             String arn = moto.arn(api);
             moto.elbv2.registerTargets(r -> r.targetGroupArn(arn).targets(t -> t.id(id)));
             for (int run = -1; run < runs; run++) {
+                System.err.println(
+                        run < 0 ? "clustercron: warming up" : "clustercron: run " + (run + 1) + " of " + runs);
                 for (Map.Entry<String, ToolRunner> c :
                         contestants(caches, id, web, api, arn, "run" + run).entrySet()) {
                     ToolRunner tool = c.getValue()
@@ -102,6 +104,11 @@ class ClusterCronBench {
         map.put(
                 "slot: installed clustercron -c --slot 1h elb true",
                 java.args("-c", "--instance-id", id, "--slot", "1h", "--job", job + "c", "elb", web, "true"));
+        map.put(
+                "slot: installed clustercron --no-overlap --keep-output",
+                java.args("--instance-id", id, "--slot", "1h", "--job", job + "o", "--no-overlap", "--keep-output")
+                        .args("elb", web, "true"));
+        map.put("jobs: installed clustercron", java.args("jobs"));
         if (isThere(etcdctl())) {
             map.put("slot: etcdctl lock true", ToolRunner.command(etcdctl(), "lock", job, "true"));
         }

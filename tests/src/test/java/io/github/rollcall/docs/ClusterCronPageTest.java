@@ -27,6 +27,7 @@ class ClusterCronPageTest {
             console.register(console.self());
             console.run("clustercron --slot 1h --job report elb web true");
             console.play(Page.named("clustercron.md").block("$ etcdctl get --prefix /clustercron/report/"));
+            console.play(Page.named("clustercron.md").block("$ ./jbang clustercron jobs"));
         }
     }
 }
