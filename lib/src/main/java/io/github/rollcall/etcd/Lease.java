@@ -78,6 +78,11 @@ public final class Lease {
     /** Ends it, and with it what hangs on it; one that is over already is no failure. */
     public void revoke() {
         isEnded = true;
+        revoke(etcd, id);
+    }
+
+    /** Revokes the lease with this id, which deletes its keys. It is not an error if the lease no longer exists. */
+    public static void revoke(EtcdConnection etcd, long id) {
         try {
             etcd.ask(c -> c.getLeaseClient().revoke(id));
         } catch (RollcallException e) {

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /**
  * Keys that are in etcd while this process keeps their lease alive. Thread-safe; no call blocks.
@@ -30,18 +32,43 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ul>
  *   <li>Whatever changes, all keys are put under a new lease, up to {@value EtcdTransaction#MOST} in one transaction. Then the one before is
  *       revoked, which removes only what still hangs on it. The same is done after a write without an answer, which may be done at any time.
+ *   <li>If etcd refuses the new keys, as it does during a NOSPACE alarm, a lease that holds outdated keys is revoked anyway.
  *   <li>A lease is lost when etcd has ended it: the keys are put again under a new one.
  *   <li>Keys that another client has deleted are back after the next look, unless others are desired by then. One that it has put is
  *       left to it, for two that take turns would never end, and is put again once it is gone.
  * </ul>
  */
 public final class LeasedKeys {
+    /** The code that wants the keys. Its methods are called on one thread at a time. */
+    public interface Owner {
+        /**
+         * Reports that another client has deleted keys. They are written again, unless this method removes them from the desired
+         * keys. In that case the remaining keys are not written again either.
+         *
+         * @param keysAndValues the deleted keys, with the values that were written
+         * @throws RollcallException to have the same deletion reported again later
+         */
+        void deleted(Map<String, String> keysAndValues);
+
+        /** Reports that etcd has the desired keys, after it had different ones. */
+        void changed();
+
+        /** Returns true if a deletion of this key must be reported even when the key is about to be withdrawn or rewritten. */
+        default boolean isDeletionSignificant(String key) {
+            return false;
+        }
+
+        /** Returns the name of the key's group. Each group is read as one range, so few foreign keys should lie within it. */
+        default String groupOf(String key) {
+            return "";
+        }
+    }
+
     private final EtcdConnection etcd;
     private final Log log;
     private final Duration ttl;
     private final Duration lookEvery;
-    private final Runnable deleted;
-    private final Runnable changed;
+    private final Owner owner;
     /** There are to be several attempts before a lease is lost. */
     private final RetryPolicies retry;
 
@@ -56,6 +83,9 @@ public final class LeasedKeys {
     private volatile Map<String, String> held = desired;
     /** Keys that another client has put, and what we would put there. */
     private Map<String, String> left = new TreeMap<>();
+
+    /** The keys that were last written completely, until their lease is revoked. */
+    private Map<String, String> written = Map.of();
 
     private volatile Lease lease;
     /** Whether anything may hang on the lease. */
@@ -80,12 +110,32 @@ public final class LeasedKeys {
      */
     public LeasedKeys(
             EtcdConnection etcd, String subject, Duration ttl, Duration lookEvery, Runnable deleted, Runnable changed) {
+        this(etcd, subject, ttl, lookEvery, new Owner() {
+            @Override
+            public void deleted(Map<String, String> keysAndValues) {
+                deleted.run();
+            }
+
+            @Override
+            public void changed() {
+                changed.run();
+            }
+        });
+    }
+
+    /**
+     * Creates an empty set of keys. Nothing is written until {@link #setDesired} is called.
+     *
+     * @param subject the subject of log lines
+     * @param ttl the TTL of the lease; etcd raises it to at least two seconds
+     * @param lookEvery the longest time between two checks that the keys still exist
+     */
+    public LeasedKeys(EtcdConnection etcd, String subject, Duration ttl, Duration lookEvery, Owner owner) {
         this.etcd = etcd;
         this.log = Log.of(subject);
         this.ttl = ttl;
         this.lookEvery = min(List.of(lookEvery, ttl.dividedBy(3)));
-        this.deleted = deleted;
-        this.changed = changed;
+        this.owner = owner;
         this.retry = new RetryPolicies(
                 min(List.of(Duration.ofSeconds(1), ttl.dividedBy(20))),
                 min(List.of(Duration.ofSeconds(10), ttl.dividedBy(6))));
@@ -168,7 +218,7 @@ public final class LeasedKeys {
     private void report() {
         if (isInSync() && !isTold) {
             isTold = true;
-            changed.run();
+            owner.changed();
         }
         if (closed && isInSync() && lease == null) {
             ended.complete(true);
@@ -195,30 +245,64 @@ public final class LeasedKeys {
 
     // --- what is asked of etcd
 
-    /** Has etcd have what is desired, and nothing else of ours. */
+    /** Writes the desired keys and revokes our old leases. */
     private void synchronize() {
         if (lease != null && !desired.isEmpty()) {
             lease.renew();
-            if (desired.equals(held)) {
-                look();
-            }
+        }
+        if (lease != null && held != null && (desired.equals(held) || mustReportDeletions())) {
+            look();
         }
         Map<String, String> all = desired;
         if (!all.equals(held)) {
-            put(all);
+            try {
+                put(all);
+            } catch (RollcallException e) {
+                withdrawOutdated(all, e);
+                throw e;
+            }
         }
         // Not before the desired keys hang on the new lease: no reader is to see them absent.
+        revokeFormer();
+    }
+
+    private boolean mustReportDeletions() {
+        return !closed && held.keySet().stream().anyMatch(owner::isDeletionSignificant);
+    }
+
+    /** Revokes outdated keys that cannot be replaced. etcd still accepts a revocation when it has no space for a write. */
+    private void withdrawOutdated(Map<String, String> all, RollcallException failure) {
+        boolean hasResponded = failure.exit() != ExitCode.UNAVAILABLE && !EtcdErrors.isLeaseNotFound(failure);
+        if (hasResponded && !all.entrySet().containsAll(written.entrySet())) {
+            replaceLease(null);
+            revokeFormer();
+            written = Map.of();
+            log.warn("withdrew the outdated keys, because etcd does not accept the new ones");
+        }
+    }
+
+    private void revokeFormer() {
         while (!former.isEmpty()) {
             former.peek().revoke();
             former.remove();
         }
     }
 
+    /** Reads the keys that were written, with one request per group. */
+    private List<EtcdEntry> read() {
+        return held.keySet().stream()
+                .collect(Collectors.groupingBy(owner::groupOf, Collectors.toCollection(TreeSet::new)))
+                .values()
+                .stream()
+                .flatMap(group -> etcd.range(group.first(), group.last()).stream())
+                .toList();
+    }
+
     /** Looks whether what was put still hangs on the lease. */
     private void look() {
         TreeMap<String, String> missing = new TreeMap<>(held);
         Map<String, String> others = new TreeMap<>();
-        for (EtcdEntry there : etcd.range(missing.firstKey(), missing.lastKey())) {
+        for (EtcdEntry there : read()) {
             String value = missing.remove(there.key());
             if (value != null && there.lease() != id()) {
                 others.put(there.key(), value);
@@ -232,8 +316,12 @@ public final class LeasedKeys {
             // This fails where they went with the lease: no client has deleted them then.
             lease.renew();
             log.info("keys were deleted by another client", "keys", missing.keySet());
-            held = null;
-            deleted.run();
+            Map<String, String> remaining = new TreeMap<>(held);
+            remaining.keySet().removeAll(missing.keySet());
+            owner.deleted(missing);
+            written = remaining;
+            // Without keys the lease must be revoked, which only a write does.
+            held = remaining.isEmpty() ? null : remaining;
         }
     }
 
@@ -266,6 +354,7 @@ public final class LeasedKeys {
             }
         }
         held = all;
+        written = all;
     }
 
     /** The one before is not renewed any more, and revoked once the desired keys hang on another. */
