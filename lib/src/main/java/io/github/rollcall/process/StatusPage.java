@@ -25,11 +25,6 @@ final class StatusPage {
                 + "; connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
     }
 
-    /** The whole page. @param nonce as in {@link #contentSecurityPolicy} */
-    String page(String tool, Status status, String nonce) {
-        return page(tool, status, List.of(), nonce);
-    }
-
     /** Renders the whole page, with a summary line unless the summary is empty. */
     String page(String tool, Status status, List<Status.Fact> summary, String nonce) {
         String template =
@@ -62,11 +57,6 @@ final class StatusPage {
         return html(template, tool, nonce, style, tool, content, nonce, script).text;
     }
 
-    /** What changes of the page. */
-    String content(Status status) {
-        return content(status, List.of());
-    }
-
     /** Renders the part of the page that is replaced when the status changes. */
     String content(Status status, List<Status.Fact> summary) {
         Html state = status.subjects().isEmpty()
@@ -77,11 +67,11 @@ final class StatusPage {
                 : table("changes", all(status.changes(), StatusPage::change), "Time", "Resource", "Change", "Result");
         String template =
                 """
-                <p class="soft">version %s%s; as of %s</p>
+                <p class="soft">version %s%s; updated %s</p>
                 %s%s<h2>State</h2>
                 %s<h2>Recent changes</h2>
                 %s""";
-        String role = status.role().isEmpty() ? "" : "; this copy " + status.role();
+        String role = status.role().isEmpty() ? "" : "; role: " + status.role();
         Html notices = all(status.notices(), StatusPage::notice);
         Html facts =
                 summary.isEmpty() ? NOTHING : html("<dl class=\"summary\">%s</dl>\n", all(summary, StatusPage::fact));
@@ -102,7 +92,7 @@ final class StatusPage {
     }
 
     private static Html subject(Status.Subject subject) {
-        Html retry = subject.retryAt() == null ? NOTHING : html("; next try %s", subject.retryAt());
+        Html retry = subject.retryAt() == null ? NOTHING : html("; next attempt at %s", subject.retryAt());
         Html failure =
                 subject.failure().isEmpty() ? NOTHING : html("<p class=\"error\">%s%s</p>\n", subject.failure(), retry);
         Html members = subject.members().isEmpty()

@@ -30,11 +30,11 @@ class LbManagerPageInABrowserTest extends LbManagerScene {
 
             aws.refuse("RegisterInstancesWithLoadBalancer", ALWAYS);
             put("multiple", ids[2]);
-            awaitText(browser, "refused by AWS: ", "; next try ", "3 wanted, those registered are not known");
+            awaitText(browser, "refused by AWS: ", "; next attempt at ", "3 wanted, those registered are not known");
             await().until(() -> aws.calls("RegisterInstancesWithLoadBalancer") > 3);
             aws.heal();
             awaitText(browser, "3 wanted, 3 registered");
-            assertThat(browser.text()).as("it is over").doesNotContain("; next try ");
+            assertThat(browser.text()).as("it is over").doesNotContain("; next attempt at ");
             assertThat(browser.text()).as("and was once").containsOnlyOnce("refused by AWS: ");
 
             deleteAll(PATH);
