@@ -1,12 +1,21 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
+// The serial collector and the first-tier compiler need the least memory and CPU time.
+// CompileThresholdScaling avoids compiling code that runs only at startup.
+// The reflection properties avoid generating classes at startup.
+// Netty's buffer pools would only cost memory.
+// Netty's flight recorder events would slow down the start.
+// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
+// Allowing native access avoids warnings on JDK 24 and later.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false
 //RUNTIME_OPTIONS -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=30000
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
+//JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
+//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
 //DEPS io.github.rollcall:rollcall:0.3.0
 //DEPS io.etcd:jetcd-core
@@ -16,10 +25,13 @@
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
 //DEPS net.java.dev.jna:jna
 
+import io.github.rollcall.containers.DiscoveryOptions;
 import io.github.rollcall.containers.DockerContainers;
 import io.github.rollcall.containers.EtcdPresenceService;
 import io.github.rollcall.containers.PresenceOptions;
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
@@ -29,13 +41,24 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "etcd-presence",
-        header = "Keeps the ports of Docker containers in etcd while they run.",
+        header = "Publishes running Docker containers in etcd, load balancers and DNS.",
         description = {
             "",
-            "For each published port of a running container etcd has ROOT/NAME/PORT/host and ROOT/NAME/PORT/port, under a"
-                    + " lease, so that they go when the container stops, and when this tool or its host dies."
+            "For each published port of a running container, this tool writes ROOT/NAME/PORT/host and ROOT/NAME/PORT/port"
+                    + " under a lease. The keys are deleted when the container stops, and they expire if this tool or its host dies."
         },
-        footer = "  etcd-presence --all --host-ip 10.0.1.7")
+        exitCodeList = {
+            "0:stopped by a signal, and all keys were deleted",
+            "64:unknown option or malformed value",
+            "70:internal error",
+            "75:etcd did not confirm the deletion within --stop-timeout; the keys expire",
+            "77:etcd, Docker or the metadata service refused access at the start",
+            "78:invalid configuration, such as an unreadable certificate or an unknown host address"
+        },
+        footer = {
+            "  etcd-presence --all --announce --dns svc.example.com",
+            "  docker run -d -p 80 --label rollcall.announce=alb/us-east-1/api/multiple IMAGE"
+        })
 class EtcdPresence extends Tool {
     @Mixin
     private PresenceOptions presence;
@@ -44,8 +67,17 @@ class EtcdPresence extends Tool {
             names = "--docker-host",
             paramLabel = "URL",
             description =
-                    "Where Docker is (default: DOCKER_HOST, else docker's context, else unix:///var/run/docker.sock).")
+                    "Docker's address (default: DOCKER_HOST, then the Docker context, then unix:///var/run/docker.sock).")
     private String dockerHost;
+
+    @Mixin
+    private DiscoveryOptions discovery;
+
+    @Mixin
+    private LeaveOptions leave;
+
+    @Mixin
+    private IdentityOptions identity;
 
     @Mixin
     private EtcdOptions etcd;
@@ -61,7 +93,14 @@ class EtcdPresence extends Tool {
     public Integer call() {
         DockerContainers docker = new DockerContainers(dockerHost, environment(), Duration.ofSeconds(10));
         return new EtcdPresenceService(
-                        docker, etcd.connect(Duration.ofSeconds(5)), presence, monitoring.monitoring(), stopOnSignals())
+                        docker,
+                        etcd.connect(Duration.ofSeconds(5)),
+                        presence,
+                        discovery,
+                        identity::instance,
+                        leave.lifecycle(),
+                        monitoring.monitoring(),
+                        stopOnSignals())
                 .run();
     }
 }

@@ -1,6 +1,7 @@
 #cloud-config
-# An instance whose containers' ports are in etcd while they run, below this host's name, with its address in the network
-# in place of Docker's bridge.
+# Publishes this instance's running containers in etcd, below the host's name and with the host's private address.
+# The unit sets --leave-on spot,scale-in, so the containers are withdrawn before EC2 takes the instance away.
+# Add --announce or --dns DOMAIN to PRESENCE for load balancers and DNS names.
 # etcd.example.com stands for a DNS name with the addresses of all members of your etcd.
 # A bundle of the tool from your web server, with its own Java: the tool needs nothing else. `./jbang publish` makes it, and
 # writes your URL and the version into this file.

@@ -1,109 +1,166 @@
 package io.github.rollcall.containers;
 
-import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.LeasedKeys;
 import io.github.rollcall.process.ChangeHistory;
-import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** What etcd is to have under a container's name, with a lease of its own. Updated by one thread; all else is thread-safe. */
+/** The keys of one container name under one lease, and the log of their changes. {@link Publisher} guards it. */
+@NullMarked
 final class ContainerPresence {
-    private static final String ABSENT = "not running";
+    private static final String NOT_RUNNING = "not running";
+    private static final String STOPPING = "stopping";
 
-    final String name;
-    final LeasedKeys lease;
-    private final PresenceOptions options;
-    private final ChangeHistory history;
-    private final Log log;
-    private final Runnable changed;
-    private volatile String reason;
-    private volatile SortedMap<String, PublishedPorts.Address> ports = new TreeMap<>();
-    /** What etcd had when that was logged last. */
-    private SortedMap<String, PublishedPorts.Address> logged = ports;
-
-    ContainerPresence(
-            String name, EtcdConnection etcd, PresenceOptions options, ChangeHistory history, Runnable changed) {
-        this.name = name;
-        this.options = options;
-        this.history = history;
-        this.changed = changed;
-        log = Log.of(name);
-        lease = new LeasedKeys(
-                etcd, name, options.ttl, options.interval, () -> log.info("restoring them"), this::leaseChanged);
+    /** How the container was selected, which decides how loudly a wait for it is logged. */
+    enum Selection {
+        BY_NAME,
+        ALL
     }
 
-    /** How the container is now. @param container null when none runs */
-    void update(PublishedPorts container) {
-        String now = container == null ? ABSENT : container.notPublishedBecause(options.ignoreHealth);
-        SortedMap<String, PublishedPorts.Address> wanted = now == null ? container.ports() : new TreeMap<>();
-        if (!wanted.equals(ports)) {
-            ports = wanted;
-            reason = now;
-            lease.setDesired(now == null ? container.keys(options.root()) : Map.of());
-        } else if (now != null && !now.equals(reason)) {
-            // Each that was named is waited for; of all, many may not be meant at all.
-            if (!options.names.isEmpty()) {
-                log.info(now + ", waiting");
-            } else {
-                log.debug(now);
+    private final String name;
+    private final Selection selection;
+    private final LeasedKeys lease;
+    private final ChangeHistory history;
+    private final Log log;
+
+    private @Nullable Publication publication;
+    private Map<String, String> desired = Map.of();
+
+    /** The keys that etcd had at the last log line. */
+    private Map<String, String> logged = Map.of();
+
+    /** The reason why nothing is published. It is empty while the container is published. */
+    private String reason = "";
+
+    private final Set<String> loggedProblems = new HashSet<>();
+
+    ContainerPresence(
+            String name, Selection selection, ChangeHistory history, Function<ContainerPresence, LeasedKeys> newLease) {
+        this.name = name;
+        this.selection = selection;
+        this.history = history;
+        this.log = Log.of(name);
+        this.lease = newLease.apply(this);
+    }
+
+    String name() {
+        return name;
+    }
+
+    LeasedKeys lease() {
+        return lease;
+    }
+
+    Optional<Publication> publication() {
+        return Optional.ofNullable(publication);
+    }
+
+    String reason() {
+        return reason;
+    }
+
+    /** Publishes these keys for a container that can serve requests. */
+    void publish(Publication active, Map<String, String> keys) {
+        observe(active);
+        reason = "";
+        desire(keys);
+    }
+
+    /** Withdraws a container that is listed but must not receive requests. */
+    void withhold(Publication inactive) {
+        observe(inactive);
+        withdraw(inactive.obstacle().orElseThrow());
+    }
+
+    /** Withdraws a container that does not run. */
+    void stopped() {
+        publication = null;
+        loggedProblems.clear();
+        withdraw(NOT_RUNNING);
+    }
+
+    private void observe(Publication next) {
+        if (publication != null && !publication.id().equals(next.id())) {
+            loggedProblems.clear();
+        }
+        publication = next;
+        for (String problem : next.problems()) {
+            if (loggedProblems.add(problem)) {
+                log.error(problem);
             }
-            reason = now;
         }
     }
 
-    private void leaseChanged() {
-        if (!ports.isEmpty()) {
-            String words = ports.equals(logged) ? "published again" : "published";
-            String what = ports.entrySet().stream().map(String::valueOf).collect(Collectors.joining(" "));
-            log.info(words, "ports", what);
+    private void withdraw(String why) {
+        if (desired.isEmpty() && !why.equals(reason)) {
+            // With --all, many containers are not meant to be published.
+            if (selection == Selection.BY_NAME) {
+                log.info(why + ", waiting");
+            } else {
+                log.debug(why);
+            }
+        }
+        reason = why;
+        desire(Map.of());
+    }
+
+    private void desire(Map<String, String> keys) {
+        desired = keys;
+        lease.setDesired(keys);
+    }
+
+    /** Logs that etcd has the desired keys. */
+    void confirmed() {
+        if (publication != null && !desired.isEmpty()) {
+            String event = desired.equals(logged) ? "published again" : "published";
+            String ports = words(publication.ports().entrySet());
+            List<String> announced = publication.announcements().stream()
+                    .filter(announcement -> desired.containsKey(announcement.key()))
+                    .map(announcement -> announcement.member().toString())
+                    .toList();
+            String names = words(publication.dns().names());
+            log.info(event, "ports", orNull(ports), "announced", orNull(words(announced)), "dns", orNull(names));
             // There may be thousands of ports.
-            history.add(name, "%s: %.500s".formatted(words, what), "done");
-        } else {
+            history.add(name, "%s: %.500s".formatted(event, ports.isEmpty() ? names : ports), "done");
+        } else if (!reason.isEmpty()) {
             log.info("withdrawn", "reason", reason);
             history.add(name, "withdrawn: " + reason, "done");
         }
-        logged = ports;
-        changed.run();
+        logged = desired;
     }
 
-    /** Withdraws it for good. @return whether etcd has confirmed that in time */
+    private static String words(Collection<?> items) {
+        return items.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    /** Withdraws the container for good. The result tells whether etcd has confirmed that in time. */
     CompletableFuture<Boolean> end(Duration within) {
-        reason = "stopping";
-        ports = new TreeMap<>();
+        reason = STOPPING;
+        desired = Map.of();
         return lease.close(within);
     }
 
-    /** Whether there is nothing of it any more, here or in etcd, and nothing expected. */
+    /** Returns true if the container is gone from Docker and from etcd, and is not expected back. */
     boolean isOver() {
-        return ports.isEmpty() && ABSENT.equals(reason) && lease.isInSync() && !options.names.contains(name);
+        return publication == null && lease.isInSync() && selection == Selection.ALL;
     }
 
     boolean isPublished() {
-        return !ports.isEmpty() && lease.isInSync();
-    }
-
-    Status.Subject subject() {
-        String why = lease.notInSyncBecause();
-        String unpublished = reason;
-        Status.Level level = why == null ? Status.Level.OK : Status.Level.WARNING;
-        String summary = why == null ? "published" : "not in etcd yet";
-        List<Status.Member> members = ports.entrySet().stream()
-                .map(port ->
-                        new Status.Member(port.getKey() + " at " + port.getValue(), true, why == null, level, "", ""))
-                .toList();
-        return new Status.Subject(
-                name,
-                level,
-                unpublished == null ? summary : "not published: " + unpublished,
-                members,
-                why == null ? "" : why,
-                why == null ? null : lease.retryAt());
+        return reason.isEmpty() && lease.isInSync();
     }
 }

@@ -12,9 +12,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Follows the selected containers: lists all that run when it has connected, after each event of Docker's and after each interval,
@@ -35,14 +40,17 @@ final class ContainerWatcher {
 
     private final DockerContainers docker;
     private final PresenceOptions options;
+    private final Predicate<ListedContainer> needsDetails;
+    private final Inspector inspector;
     private final Shutdown shutdown;
-    private final Consumer<Collection<PublishedPorts>> listener;
     private final OutageLog outage = new OutageLog(Log.of("docker"));
 
     // Of the watcher's thread only.
 
+    private Consumer<Collection<RunningContainer>> listener = containers -> {};
+
     /** What Docker has listed last, by the containers' ids, without those that have ended or were started since. */
-    private Map<String, PublishedPorts> seen = new HashMap<>();
+    private Map<String, RunningContainer> seen = new HashMap<>();
 
     /** Containers that were sent a stop signal and not started since, and when. */
     private final Map<String, Long> stopping = new HashMap<>();
@@ -50,25 +58,42 @@ final class ContainerWatcher {
     /** Containers that have died and were not started since, and when. */
     private final Map<String, Long> died = new HashMap<>();
 
+    /** Containers that have died since the listener was last called, even if they were started again. */
+    private final Set<String> justDied = new HashSet<>();
+
+    /** The containers that the listener was last given. */
+    private List<RunningContainer> reported = List.of();
+
+    /** Containers that were healthy and are listed as unhealthy, which Docker could not be asked to confirm yet. */
+    private final Set<String> unconfirmed = new HashSet<>();
+
+    private final AtomicLong events = new AtomicLong();
     private volatile EventStream stream;
     private volatile Instant lastSeen;
 
-    /** @param listener learns on the watcher's thread which of the selected containers run, and how */
+    /** Creates a watcher that inspects the containers for which {@code needsDetails} is true. */
     ContainerWatcher(
             DockerContainers docker,
             PresenceOptions options,
-            Shutdown shutdown,
-            Consumer<Collection<PublishedPorts>> listener) {
+            Predicate<ListedContainer> needsDetails,
+            Shutdown shutdown) {
         this.docker = docker;
         this.options = options;
+        this.needsDetails = needsDetails;
+        this.inspector = new Inspector(docker, shutdown::nanoTime);
         this.shutdown = shutdown;
-        this.listener = listener;
         // Lets the thread see at once that the end was asked for.
         shutdown.onRequest(this::closeStream);
     }
 
-    /** Watches until the end is asked for. @throws RollcallException what Docker cannot be used for, at the start */
-    void run() {
+    /**
+     * Watches until a stop is requested.
+     *
+     * @param listener receives the selected containers that are running, on this thread
+     * @throws RollcallException if Docker refuses the first request, or is misconfigured
+     */
+    void run(Consumer<Collection<RunningContainer>> listener) {
+        this.listener = listener;
         while (!shutdown.isRequested()) {
             try {
                 watch();
@@ -108,6 +133,7 @@ final class ContainerWatcher {
         while (isOpen && !shutdown.isRequested()) {
             isOpen = !stream.hasEnded();
             wait = hear(wait) ? LISTED_AGAIN_AFTER : min(List.of(wait.multipliedBy(5), options.interval));
+            reportEnded();
             list(hostIp);
         }
         shutdown.sleepUnlessStopped(Duration.ofNanos(next - shutdown.nanoTime()));
@@ -126,7 +152,7 @@ final class ContainerWatcher {
         if (lastSeen != null) {
             do {
                 hear(Duration.ofNanos(end - shutdown.nanoTime()));
-                listener.accept(seen.values());
+                report(seen.values());
             } while (!stream.hasEnded() && end - shutdown.nanoTime() > 0);
         }
         shutdown.sleepUnlessStopped(Duration.ofNanos(end - shutdown.nanoTime()));
@@ -135,14 +161,17 @@ final class ContainerWatcher {
     /** Waits for events. What has ended is not seen any more, in case Docker does not answer. @return whether there were any */
     private boolean hear(Duration atMost) {
         List<ContainerEvent> happened = stream.poll(atMost);
+        events.addAndGet(happened.size());
         for (ContainerEvent event : happened) {
             if (event.action().equals("start")) {
                 seen.remove(event.id());
                 stopping.remove(event.id());
                 died.remove(event.id());
+                unconfirmed.remove(event.id());
             } else if (event.action().equals("die")) {
                 seen.remove(event.id());
                 died.put(event.id(), shutdown.nanoTime());
+                justDied.add(event.id());
             } else if (options.withdrawOnStopSignal && event.isStopSignal()) {
                 stopping.put(event.id(), shutdown.nanoTime());
             }
@@ -154,15 +183,38 @@ final class ContainerWatcher {
         Instant asked = Instant.now();
         stopping.values().removeIf(at -> shutdown.nanoTime() - at > LONGEST_STOP.toNanos());
         died.values().removeIf(at -> shutdown.nanoTime() - at > LISTED_DEAD.toNanos());
-        Map<String, PublishedPorts> now = new HashMap<>();
-        docker.list(options.labels, options.names).stream()
-                .filter(container -> options.includes(container) && !died.containsKey(container.id()))
-                .forEach(container -> now.put(container.id(), known(container.at(hostIp))));
+        Map<String, RunningContainer> now = new HashMap<>();
+        for (ListedContainer listed : docker.containers(options.labels, options.names)) {
+            PublishedPorts container = listed.published();
+            if (options.includes(container) && !died.containsKey(container.id())) {
+                Optional<ContainerDetails> details =
+                        needsDetails.test(listed) ? inspector.cached(container) : Optional.empty();
+                now.put(container.id(), new RunningContainer(listed.with(known(container)), hostIp, details));
+            }
+        }
         stopping.keySet().retainAll(now.keySet());
+        unconfirmed.retainAll(now.keySet());
+        inspector.retainAll(now.keySet());
         seen = now;
         outage.recovered();
         lastSeen = asked;
-        listener.accept(seen.values());
+        report(seen.values());
+    }
+
+    /** Withdraws containers that have died without waiting for Docker's list, because Docker may reuse their ports at once. */
+    private void reportEnded() {
+        List<RunningContainer> alive = reported.stream()
+                .filter(container -> !justDied.contains(container.id()))
+                .toList();
+        if (alive.size() < reported.size()) {
+            report(alive);
+        }
+    }
+
+    private void report(Collection<RunningContainer> containers) {
+        justDied.clear();
+        reported = List.copyOf(containers);
+        listener.accept(reported);
     }
 
     /**
@@ -171,12 +223,22 @@ final class ContainerWatcher {
      * the container, as {@code docker commit} does.
      */
     private PublishedPorts known(PublishedPorts now) {
-        PublishedPorts before = seen.get(now.id());
-        boolean isHealthy = before != null
-                && before.health().equals("healthy")
-                && !now.health().equals("started")
-                && !(now.health().equals("unhealthy") && !options.ignoreHealth && docker.isFailing(now.id()));
+        RunningContainer before = seen.get(now.id());
+        boolean wasHealthy = before != null && before.health().equals("healthy");
+        boolean wasUnconfirmed = unconfirmed.remove(now.id());
+        boolean isHealthy = now.health().equals("unhealthy") && !options.ignoreHealth
+                ? (wasHealthy || wasUnconfirmed) && hasNoFailedCheck(now)
+                : wasHealthy && !now.health().equals("started");
         return now.as(stopping.containsKey(now.id()) ? "stopping" : now.state(), isHealthy ? "healthy" : now.health());
+    }
+
+    /** Asks whether the last health check succeeded. If Docker does not say, its list counts until it is asked again. */
+    private boolean hasNoFailedCheck(PublishedPorts container) {
+        Optional<ContainerDetails> details = inspector.fresh(container);
+        if (details.isEmpty()) {
+            unconfirmed.add(container.id());
+        }
+        return details.isPresent() && details.get().failedChecks() == 0;
     }
 
     // --- what is seen of it
@@ -188,6 +250,11 @@ final class ContainerWatcher {
             return problem.getMessage();
         }
         return lastSeen == null ? "containers not listed yet" : null;
+    }
+
+    /** Returns the number of events that Docker has reported. */
+    long events() {
+        return events.get();
     }
 
     /** When Docker was last asked for all containers and answered; null before. */

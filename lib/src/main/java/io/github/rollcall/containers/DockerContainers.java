@@ -1,12 +1,15 @@
 package io.github.rollcall.containers;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.HealthState;
-import com.github.dockerjava.api.command.ListContainersCmd;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DefaultDockerCmdExecFactory;
 import com.github.dockerjava.core.DockerClientConfig;
@@ -18,21 +21,25 @@ import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The questions that are put to Docker, by docker-java. Thread-safe.
@@ -45,9 +52,14 @@ public final class DockerContainers {
     private static final Pattern MESSAGE = Pattern.compile("\"message\"\\s*:\\s*\"([^\"\\\\]+)");
 
     /** One for all clients: what it learns of the answers' classes takes longer than to read an answer. */
-    private static final ObjectMapper ANSWERS = DockerClientConfig.getDefaultObjectMapper();
+    private static final ObjectMapper JSON = DockerClientConfig.getDefaultObjectMapper();
 
-    private static final Pattern NETWORK = Pattern.compile("(\\d+)/\\d+$");
+    private static final Pattern SUBNET = Pattern.compile("((?:\\d{1,3}\\.){3})(\\d{1,3})/\\d{1,2}");
+
+    /** Docker cannot inspect a container that is stuck, and all other containers wait for this request. */
+    private static final Duration INSPECT_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int LONGEST_ERROR = 4_096;
 
     private final DockerEndpoint endpoint;
     private final String where;
@@ -74,40 +86,78 @@ public final class DockerContainers {
      *     a certificate or a key cannot be read
      */
     public List<PublishedPorts> list(List<String> labels, List<String> names) {
-        return ask("its containers", docker -> {
-            ListContainersCmd list = docker.listContainersCmd().withLabelFilter(labels);
-            if (!names.isEmpty()) {
-                // An empty filter matches none of Podman's.
-                // Both take patterns. Docker's names begin with a slash, which Podman leaves out of a pattern.
-                list.withNameFilter(names.stream()
-                        .map(name -> "^\\W?" + name.replace(".", "\\.") + "$")
-                        .toList());
+        return containers(labels, names).stream()
+                .map(ListedContainer::published)
+                .toList();
+    }
+
+    /** Lists the same containers as {@link #list}, with their labels and networks. */
+    List<ListedContainer> containers(List<String> labels, List<String> names) {
+        ObjectNode filters = JSON.createObjectNode();
+        // Podman matches nothing with an empty filter, so a filter is added only with its first value.
+        labels.forEach(label -> filters.withArrayProperty("label").add(label));
+        // Both take patterns. Docker's names begin with a slash, which Podman leaves out of a pattern.
+        names.forEach(name -> filters.withArrayProperty("name").add("^\\W?" + name.replace(".", "\\.") + "$"));
+        String query = filters.isEmpty() ? "" : "?filters=" + URLEncoder.encode(filters.toString(), UTF_8);
+        return get("its containers", "/containers/json" + query, timeout, json -> {
+            if (json.nextToken() != JsonToken.START_ARRAY) {
+                throw new IllegalStateException("not a list");
             }
-            return list.exec().stream().map(PublishedPorts::of).toList();
+            List<ListedContainer> containers = new ArrayList<>();
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                containers.add(ListedContainer.of(json.readValueAsTree()));
+            }
+            return containers;
         });
     }
 
-    /** The address of the host on Docker's default bridge. @throws RollcallException configuration when it has none */
+    /**
+     * Returns the address of the host on Docker's default bridge.
+     *
+     * @throws RollcallException with the exit code for configuration errors, if the bridge has no IPv4 address
+     */
     public String bridgeAddress() {
-        List<Network.Ipam.Config> pools =
-                ask("its default bridge, which --host-ip does without", docker -> docker.inspectNetworkCmd()
-                        .withNetworkId("bridge")
-                        .exec()
-                        .getIpam()
-                        .getConfig());
-        return Stream.ofNullable(pools)
-                .flatMap(List::stream)
-                .map(pool -> pool.getGateway() != null ? pool.getGateway() : firstOf(pool.getSubnet()))
-                .filter(address -> !address.isEmpty() && !address.contains(":"))
-                .findFirst()
-                .orElseThrow(() -> new RollcallException(
-                        ExitCode.CONFIG, "Docker's default bridge has no IPv4 address: give one with --host-ip"));
+        JsonNode pools = get(
+                "its default bridge (not needed with --host-ip)",
+                "/networks/bridge",
+                timeout,
+                json -> json.<JsonNode>readValueAsTree().required("IPAM").path("Config"));
+        for (JsonNode pool : pools) {
+            String gateway = pool.path("Gateway").asText("");
+            String address =
+                    gateway.isEmpty() ? firstAddress(pool.path("Subnet").asText("")) : gateway;
+            if (!address.isEmpty() && !address.contains(":")) {
+                return address;
+            }
+        }
+        throw new RollcallException(
+                ExitCode.CONFIG, "Docker's default bridge has no IPv4 address: give one with --host-ip");
     }
 
-    /** What Docker takes for itself where nothing else was said, and does not always tell. */
-    private static String firstOf(String subnet) {
-        return NETWORK.matcher(Objects.toString(subnet, ""))
-                .replaceFirst(last -> String.valueOf(Integer.parseInt(last.group(1)) + 1));
+    /** Returns the first address of an IPv4 subnet, which Docker uses as the gateway by default, or an empty string. */
+    private static String firstAddress(String subnet) {
+        Matcher parts = SUBNET.matcher(subnet);
+        return parts.matches() ? parts.group(1) + (Integer.parseInt(parts.group(2)) + 1) : "";
+    }
+
+    /** Inspects a container. Returns nothing if the container no longer exists. */
+    Optional<ContainerDetails> inspect(String id) {
+        try {
+            String path = "/containers/" + URLEncoder.encode(id, UTF_8) + "/json";
+            Duration limit = Collections.min(List.of(timeout, INSPECT_TIMEOUT));
+            return Optional.of(
+                    get("the container's details", path, limit, json -> ContainerDetails.of(json.readValueAsTree())));
+        } catch (RollcallException e) {
+            if (e.getCause() instanceof DockerException response && response.getHttpStatus() == 404) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Returns Docker's address. */
+    URI uri() {
+        return endpoint.uri();
     }
 
     /**
@@ -118,7 +168,7 @@ public final class DockerContainers {
     EventStream events(Duration silence) {
         EventStream stream = new EventStream(client(silence));
         try {
-            await("its events", stream.start());
+            await("its events", stream.start(), timeout);
             return stream;
         } catch (RollcallException f) {
             stream.close();
@@ -126,32 +176,45 @@ public final class DockerContainers {
         }
     }
 
-    /** Whether a health check has failed since one has succeeded; also where Docker tells nothing of it, which is to hold up no other. */
-    boolean isFailing(String id) {
-        try {
-            return ask("the health of container " + id, docker -> {
-                HealthState health =
-                        docker.inspectContainerCmd(id).exec().getState().getHealth();
-                return health.getFailingStreak() > 0;
-            });
-        } catch (RollcallException f) {
-            return true;
-        }
+    private interface ResponseReader<T> {
+        T read(JsonParser json) throws IOException;
     }
 
-    private <T> T ask(String what, Function<DockerClient, T> question) {
-        try (DockerClient docker = client(timeout)) {
-            return await(what, CompletableFuture.supplyAsync(() -> question.apply(docker), threads));
+    /**
+     * Sends a GET request. The response is not mapped to docker-java's model, because that rejects a whole response for one
+     * unknown value in a field that is not needed here, such as the mount mode of {@code --volumes-from x:z}.
+     */
+    private <T> T get(String what, String path, Duration limit, ResponseReader<T> reader) {
+        try (DockerHttpClient http = http(limit)) {
+            return await(what, CompletableFuture.supplyAsync(() -> get(http, path, reader), threads), limit);
         } catch (IOException e) {
-            throw failure(what, e);
+            throw failure(what, e, limit);
         }
     }
 
-    private <T> T await(String what, CompletableFuture<T> answer) {
+    private static <T> T get(DockerHttpClient http, String path, ResponseReader<T> reader) {
+        DockerHttpClient.Request request = DockerHttpClient.Request.builder()
+                .method(DockerHttpClient.Request.Method.GET)
+                .path(path)
+                .build();
+        try (DockerHttpClient.Response response = http.execute(request)) {
+            InputStream body = response.getBody();
+            if (response.getStatusCode() != 200) {
+                throw new DockerException(new String(body.readNBytes(LONGEST_ERROR), UTF_8), response.getStatusCode());
+            }
+            try (JsonParser json = JSON.createParser(body)) {
+                return reader.read(json);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private <T> T await(String what, CompletableFuture<T> answer, Duration limit) {
         try {
-            return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+            return answer.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
-            throw failure(what, e);
+            throw failure(what, e, limit);
         }
     }
 
@@ -160,18 +223,21 @@ public final class DockerContainers {
         DefaultDockerClientConfig config = new DefaultDockerClientConfig.Builder()
                 .withDockerHost(endpoint.uri().toString())
                 .build();
-        DockerHttpClient http = new ZerodepDockerHttpClient.Builder()
+        return DockerClientImpl.getInstance(config)
+                .withDockerCmdExecFactory(new DefaultDockerCmdExecFactory(http(silence), JSON));
+    }
+
+    private DockerHttpClient http(Duration silence) {
+        return new ZerodepDockerHttpClient.Builder()
                 .dockerHost(endpoint.uri())
                 .sslConfig(endpoint.tls())
                 .connectionTimeout(timeout)
                 .responseTimeout(silence)
                 .build();
-        return DockerClientImpl.getInstance(config)
-                .withDockerCmdExecFactory(new DefaultDockerCmdExecFactory(http, ANSWERS));
     }
 
     /** What a failure comes to, in no parser's or proxy's words. @throws Error where it failed by that, in this process */
-    private RollcallException failure(String what, Throwable problem) {
+    private RollcallException failure(String what, Throwable problem, Duration limit) {
         Throwable root = problem;
         // A parser's own exceptions are of IOException, too, and say more than what they wrap.
         while (root.getCause() != null && !(root instanceof Error)) {
@@ -184,10 +250,10 @@ public final class DockerContainers {
             return refusal(what, answer);
         }
         if (root instanceof TimeoutException || root instanceof SocketTimeoutException) {
-            return unavailable(where + " did not answer in " + Durations.format(timeout), problem);
+            return unavailable(where + " did not respond within " + Durations.format(limit), problem);
         }
         if (root instanceof JsonProcessingException || !(root instanceof IOException)) {
-            return unavailable("what answers at " + endpoint.uri() + " is not Docker's API", problem);
+            return unavailable("the server at " + endpoint.uri() + " is not Docker's API", problem);
         }
         String words = String.valueOf(root.getMessage()).replaceFirst("^Connect to .* failed: ", "");
         if (words.contains("Permission denied")) {
@@ -205,7 +271,7 @@ public final class DockerContainers {
         Matcher words = MESSAGE.matcher(answer.getMessage());
         String reason = words.find() ? ": " + words.group(1) : "";
         return new RollcallException(
-                exit, where + " answered HTTP " + code + " when asked for " + what + reason, answer);
+                exit, where + " returned HTTP " + code + " to the request for " + what + reason, answer);
     }
 
     private static RollcallException unavailable(String sentence, Throwable problem) {

@@ -55,7 +55,7 @@ record DockerEndpoint(URI uri, Path certificates) {
                     .withCustomSslConfig(() -> null)
                     .build();
         } catch (DockerClientException e) {
-            throw new RollcallException(ExitCode.CONFIG, "docker's config.json in " + folder + " cannot be read", e);
+            throw new RollcallException(ExitCode.CONFIG, "Docker's config.json in " + folder + " cannot be read", e);
         }
         String context = name != null ? name : config.getDockerConfig().getCurrentContext();
         String host = config.getDockerHost().toString();

@@ -1,67 +1,129 @@
 package io.github.rollcall.containers;
 
+import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * etcd-presence: keeps in etcd what the containers that {@link ContainerWatcher} sees have published, until the end is asked for;
- * then everything is withdrawn. For one run.
+ * The etcd-presence daemon. It publishes this host's containers in etcd until a stop is requested, and then withdraws them. An
+ * instance of this class is for one run.
  */
+@NullMarked
 public final class EtcdPresenceService implements Monitored {
     private static final Log LOG = Log.of("etcd-presence");
 
+    private final DockerContainers docker;
     private final EtcdConnection etcd;
     private final PresenceOptions options;
+    private final DiscoveryOptions discovery;
+    private final Supplier<InstanceIdentity> instance;
+    private final Lifecycle lifecycle;
     private final Monitoring monitoring;
     private final Shutdown shutdown;
-    private final ChangeHistory history = new ChangeHistory();
     private final ContainerWatcher watcher;
+    private final Publisher publisher;
     private final OutageLog etcdOutage = new OutageLog(Log.of("etcd"));
+    private final OutageLog metadataOutage = new OutageLog(Log.of("metadata"));
 
-    // Guarded by this.
+    /** The publications from Docker's last list, before a lifecycle notice is applied. It is null before the first list. */
+    private @Nullable List<Publication> listed;
 
-    /** By name: a container that is recreated takes the place of the one before. */
-    private final Map<String, ContainerPresence> presences = new TreeMap<>();
+    private boolean isReady;
 
-    private boolean ready;
-
-    /** Asks nothing yet. @throws RollcallException usage, where an option cannot be used */
+    /**
+     * Creates a service that publishes only the keys below {@code --root}. It makes no request yet.
+     *
+     * @throws RollcallException with the exit code for usage errors, if an option is invalid
+     */
     public EtcdPresenceService(
             DockerContainers docker,
             EtcdConnection etcd,
             PresenceOptions options,
             Monitoring monitoring,
             Shutdown shutdown) {
-        options.check();
-        this.etcd = etcd;
-        this.options = options;
-        this.monitoring = monitoring;
-        this.shutdown = shutdown;
-        watcher = new ContainerWatcher(docker, options, shutdown, this::publish);
+        this(
+                docker,
+                etcd,
+                options,
+                new DiscoveryOptions(),
+                EtcdPresenceService::noInstance,
+                Lifecycle.none(),
+                monitoring,
+                shutdown);
     }
 
-    /** Publishes until the end is asked for, withdraws, and closes the connection to etcd. @return the exit code */
+    /**
+     * Creates a service that can also announce containers to lbmanager, write DNS records and follow the instance's lifecycle. It
+     * makes no request yet.
+     *
+     * @param instance identifies this instance. It is called only if {@code --announce} or {@code --dns} needs it.
+     * @param lifecycle tells when all containers must be withdrawn. The service starts and closes it.
+     * @throws RollcallException with the exit code for usage errors, if an option is invalid
+     */
+    public EtcdPresenceService(
+            DockerContainers docker,
+            EtcdConnection etcd,
+            PresenceOptions options,
+            DiscoveryOptions discovery,
+            Supplier<InstanceIdentity> instance,
+            Lifecycle lifecycle,
+            Monitoring monitoring,
+            Shutdown shutdown) {
+        options.check();
+        discovery.check();
+        this.docker = docker;
+        this.etcd = etcd;
+        this.options = options;
+        this.discovery = discovery;
+        this.instance = instance;
+        this.lifecycle = lifecycle;
+        this.monitoring = monitoring;
+        this.shutdown = shutdown;
+        watcher = new ContainerWatcher(
+                docker, options, container -> PublicationRules.needsDetails(discovery, container), shutdown);
+        publisher = new Publisher(etcd, options, this::updateReadiness);
+    }
+
+    private static InstanceIdentity noInstance() {
+        throw new IllegalStateException("no option needs the instance's identity");
+    }
+
+    /**
+     * Publishes until a stop is requested, withdraws all keys, and closes the connection to etcd.
+     *
+     * @return the exit code
+     */
     public int run() {
         monitoring.start(this);
         new DaemonThreads("docker").newThread(this::work).start();
         monitoring.awaitStop(shutdown, LOG);
         int code = withdrawAll();
+        lifecycle.close();
         etcd.close();
         monitoring.close();
         shutdown.throwFailure();
@@ -70,126 +132,219 @@ public final class EtcdPresenceService implements Monitored {
 
     private void work() {
         try {
-            // A wrong password, or an etcd that is away, is reported now, and not when the first container starts.
-            RetryPolicies.SERVICE.retry(
-                    RollcallException::isTransient,
-                    shutdown::sleepUnlessStopped,
-                    etcdOutage,
-                    () -> etcd.get(options.root() + "/"));
-            watcher.run();
+            checkAccess();
+            Host host = findHost();
+            Optional<AnnouncementJournal> journal = host.instanceId().flatMap(this::openJournal);
+            lifecycle.start(shutdown, presence -> publishListed());
+            watcher.run(listener(new PublicationRules(options, discovery, host), journal));
         } catch (RuntimeException | Error e) {
-            // Whatever it is: keys must not be kept alive when no one looks at the containers any more.
+            // Keys must not be kept alive when nothing watches the containers any more.
             if (e instanceof Error || !shutdown.isRequested()) {
                 shutdown.fail(e);
             }
         }
     }
 
-    private synchronized void publish(Collection<PublishedPorts> containers) {
-        // What comes after everything was withdrawn would stay.
-        if (shutdown.isRequested()) {
-            return;
+    /** Reports an unreachable etcd, a wrong password or a missing permission now, and not when the first container starts. */
+    private void checkAccess() {
+        List<String> prefixes = new ArrayList<>(List.of(options.root() + "/"));
+        discovery.dns().ifPresent(dns -> prefixes.add(dns.prefix()));
+        prefixes.forEach(prefix -> retry(etcdOutage, () -> etcd.get(prefix)));
+    }
+
+    private Host findHost() {
+        Optional<String> given = Optional.ofNullable(options.hostIp());
+        if (!discovery.isAnnouncing() && (given.isPresent() || !discovery.publishesHostInDns())) {
+            return new Host(Optional.empty(), given);
         }
-        // All names that matter, with null for those without a container.
-        Map<String, PublishedPorts> byName = new TreeMap<>();
-        options.names.forEach(name -> byName.put(name, null));
-        presences.keySet().forEach(name -> byName.put(name, null));
-        containers.forEach(container -> byName.put(container.name(), container));
-        byName.forEach((name, container) -> presences
-                .computeIfAbsent(name, n -> new ContainerPresence(n, etcd, options, history, this::updateReadiness))
-                .update(container));
-        presences.values().removeIf(ContainerPresence::isOver);
-        updateReadiness();
+        InstanceIdentity identity = retry(metadataOutage, this::identity);
+        Optional<String> address = given.or(() -> Stream.of(identity.privateIp(), identity.ipv6())
+                .filter(Objects::nonNull)
+                .map(IpAddress::canonical)
+                .filter(Objects::nonNull)
+                .findFirst());
+        if (address.isEmpty() && discovery.publishesHostInDns()) {
+            throw new RollcallException(ExitCode.CONFIG, "--dns: " + Host.NO_ADDRESS);
+        }
+        return new Host(discovery.isAnnouncing() ? Optional.of(identity.id()) : Optional.empty(), address);
+    }
+
+    private InstanceIdentity identity() {
+        try {
+            return instance.get();
+        } catch (RollcallException e) {
+            // The client's own advice names options of the tools that call AWS.
+            String need = discovery.isAnnouncing()
+                    ? "--announce needs the instance id, or --instance-id"
+                    : "--dns needs the host's address, or --host-ip";
+            throw new RollcallException(
+                    e.exit(), need + ": " + String.valueOf(e.getMessage()).split(";", 2)[0], e);
+        }
+    }
+
+    private Optional<AnnouncementJournal> openJournal(String instanceId) {
+        String scope = List.of(
+                        docker.uri(),
+                        options.root(),
+                        options.names,
+                        options.labels,
+                        discovery.announcePath().orElseThrow())
+                .toString();
+        try {
+            return Optional.of(retry(etcdOutage, () -> AnnouncementJournal.open(etcd, instanceId, scope)));
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED) {
+                throw e;
+            }
+            LOG.warn("the etcd user has no access to " + AnnouncementJournal.ROOT
+                    + ", so after a crash the keys of stopped containers stay until their leases expire");
+            return Optional.empty();
+        }
+    }
+
+    private <T> T retry(OutageLog outage, Supplier<T> request) {
+        return RetryPolicies.SERVICE.retry(
+                RollcallException::isTransient, shutdown::sleepUnlessStopped, outage, request);
+    }
+
+    private Consumer<Collection<RunningContainer>> listener(
+            PublicationRules rules, Optional<AnnouncementJournal> journal) {
+        return containers -> {
+            List<Publication> publications = containers.stream().map(rules::of).toList();
+            boolean isFirst;
+            synchronized (this) {
+                isFirst = listed == null;
+                if (isFirst) {
+                    journal.ifPresent(earlier -> publisher.resume(earlier, publications));
+                }
+                listed = publications;
+                publishListed();
+            }
+            if (isFirst) {
+                journal.ifPresent(earlier -> earlier.revokeOutdated(underNotice(publications)));
+            }
+        };
+    }
+
+    private synchronized void publishListed() {
+        if (listed != null && !shutdown.isRequested()) {
+            publisher.publish(underNotice(listed));
+            updateReadiness();
+        }
+    }
+
+    private List<Publication> underNotice(List<Publication> publications) {
+        return lifecycle.presence() instanceof Presence.Absent absent
+                ? publications.stream()
+                        .map(publication -> publication.withheld(absent.detail()))
+                        .toList()
+                : publications;
     }
 
     private int withdrawAll() {
-        int published = published().size();
-        Map<String, CompletableFuture<Boolean>> ends = new TreeMap<>();
-        presences().forEach(presence -> ends.put(presence.name, presence.end(options.stopTimeout)));
-        ends.values().removeIf(CompletableFuture::join);
-        if (!ends.isEmpty()) {
+        int published = publisher.publishedNames().size();
+        Set<String> unconfirmed = publisher.close(options.stopTimeout);
+        if (!unconfirmed.isEmpty()) {
             LOG.error("could not delete the keys (etcd unreachable); they expire with their leases: "
-                    + String.join(", ", ends.keySet()));
+                    + String.join(", ", unconfirmed));
             return ExitCode.TEMPORARY;
         }
         LOG.info("withdrawn", "containers", published);
         return ExitCode.OK;
     }
 
-    private synchronized List<ContainerPresence> presences() {
-        return List.copyOf(presences.values());
-    }
-
-    private List<String> published() {
-        return presences().stream()
-                .filter(ContainerPresence::isPublished)
-                .map(presence -> presence.name)
-                .toList();
-    }
-
-    // --- what others see of it
-
+    /** Tells systemd once that the service has started. A lifecycle notice does not delay this, because the boot must finish. */
     private synchronized void updateReadiness() {
-        if (!ready && notReadyBecause() == null) {
-            ready = true;
-            String names = published().isEmpty() ? "nothing yet" : String.join(", ", published());
+        if (!isReady && listed != null && notWorkingBecause() == null) {
+            isReady = true;
+            List<String> published = publisher.publishedNames();
+            String names = published.isEmpty() ? "nothing yet" : String.join(", ", published);
             LOG.info("ready", "published", names);
             // systemd ignores a message of more than 4 KiB.
             monitoring.ready("published: %.1000s".formatted(names));
         }
     }
 
-    /** Why etcd, at the start, or Docker cannot be relied on, or null. */
-    private String outage() {
-        RollcallException ofEtcd = etcdOutage.current();
-        return ofEtcd == null ? watcher.whyNotReady() : ofEtcd.getMessage();
+    /** Returns the reason why Docker, or a service that is needed at the start, cannot be used, or null. */
+    private @Nullable String outage() {
+        RollcallException atStart = etcdOutage.current() != null ? etcdOutage.current() : metadataOutage.current();
+        return atStart == null ? watcher.whyNotReady() : atStart.getMessage();
     }
 
-    @Override
-    public String notReadyBecause() {
+    private @Nullable String notWorkingBecause() {
         if (shutdown.isRequested()) {
             return "stopping";
         }
-        String why = outage();
-        for (ContainerPresence presence : presences()) {
-            String ofOne = presence.lease.notInSyncBecause();
-            why = why == null && ofOne != null ? presence.name + ": " + ofOne : why;
-        }
-        return why;
+        String outage = outage();
+        return outage == null ? publisher.notInSyncBecause() : outage;
+    }
+
+    @Override
+    public @Nullable String notReadyBecause() {
+        String absence = lifecycle.notReadyBecause();
+        return absence == null || shutdown.isRequested() ? notWorkingBecause() : absence;
     }
 
     @Override
     public Status status() {
+        List<ContainerView> containers = publisher.views();
+        List<Status.Notice> notices = new ArrayList<>(lifecycle.notices());
         String outage = outage();
+        if (outage != null) {
+            notices.add(new Status.Notice(Status.Level.WARNING, outage, "Nothing new is published until it responds."));
+        }
+        for (ContainerView container : containers) {
+            container
+                    .problems()
+                    .forEach(problem ->
+                            notices.add(new Status.Notice(Status.Level.ERROR, container.name() + ": " + problem, "")));
+        }
         return new Status(
-                "",
-                outage == null
-                        ? List.of()
-                        : List.of(new Status.Notice(
-                                Status.Level.WARNING, outage, "nothing new is published until it answers")),
-                presences().stream().map(ContainerPresence::subject).toList(),
-                history.newestFirst());
+                "", notices, containers.stream().map(ContainerView::subject).toList(), publisher.changes());
+    }
+
+    @Override
+    public List<Status.Fact> summary(Status status) {
+        Status.Fact containers = new Status.Fact(
+                "Containers",
+                publisher.publishedNames().size() + " of " + status.subjects().size() + " published");
+        Instant lastSeen = watcher.lastSeen();
+        return lastSeen == null ? List.of(containers) : List.of(containers, Status.Fact.of("Last sync", lastSeen));
     }
 
     @Override
     public void addTo(Metrics metrics) {
-        Metrics.Each<ContainerPresence> each =
-                new Metrics.Each<>("container", this::presences, presence -> presence.name);
+        Metrics.Each<ContainerView> each = new Metrics.Each<>("container", publisher::views, ContainerView::name);
         metrics.gauge(
                 "rollcall_container_published",
                 "1 if etcd has the container's ports, as last heard",
                 each,
-                presence -> presence.isPublished() ? 1 : 0);
+                container -> container.isPublished() ? 1 : 0);
         metrics.gauge(
                 "rollcall_container_out_of_sync",
                 "1 while etcd does not have what it should of the container",
                 each,
-                presence -> presence.lease.isInSync() ? 0 : 1);
+                container -> container.isInSync() ? 0 : 1);
+        if (discovery.isAnnouncing() || discovery.hasDns()) {
+            metrics.gauge(
+                    "rollcall_container_problems",
+                    "Labels, targets and DNS records of the container that are ignored",
+                    each,
+                    container -> container.problems().size());
+        }
         metrics.gauge(
                 "rollcall_docker_last_seen_timestamp_seconds",
                 "When Docker last answered with all containers, or 0",
-                () -> watcher.lastSeen() == null ? 0 : watcher.lastSeen().toEpochMilli() / 1_000.0);
+                () -> {
+                    Instant lastSeen = watcher.lastSeen();
+                    return lastSeen == null ? 0 : lastSeen.toEpochMilli() / 1_000.0;
+                });
         metrics.counter(
-                "rollcall_lease_losses_total", "Leases in etcd that were lost", each, one -> one.lease.losses());
+                "rollcall_docker_events_total",
+                "Deprecated: use rollcall_docker_last_seen_timestamp_seconds. Events that Docker has reported",
+                () -> (double) watcher.events());
+        metrics.counter("rollcall_lease_losses_total", "Leases in etcd that were lost", each, container ->
+                (double) container.leaseLosses());
+        lifecycle.addTo(metrics);
     }
 }

@@ -8,62 +8,65 @@ import picocli.CommandLine.Option;
 
 /** Which containers are published, under which keys, and how. Part of a command by {@code @Mixin}; not changed once parsed. */
 public final class PresenceOptions extends OptionGroup {
-    private static final String SEGMENTS = "[^/\\s\\p{Cntrl}]+(/[^/\\s\\p{Cntrl}]+)*";
+    private static final int LONGEST_PATH = 1_024;
 
     @Option(
             names = "--container",
             paramLabel = "NAME",
             split = ",",
-            description = "A container; may be repeated. It need not exist yet.")
+            description = "Publish this container. May be repeated. The container need not exist yet.")
     List<String> names = List.of();
 
-    @Option(names = "--all", description = "All containers.")
+    @Option(names = "--all", description = "Publish all containers.")
     private boolean all;
 
     @Option(
             names = "--label",
             paramLabel = "KEY[=VALUE]",
-            description = "Of these only those with this label; may be repeated.")
+            description = "With --all, publish only containers that have this label. May be repeated; all must match.")
     List<String> labels = List.of();
 
-    @Option(names = "--prefix", paramLabel = "P", description = "Put P before each container's name: ROOT/P/NAME/PORT.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "P",
+            description = "Insert P before each container's name: ROOT/P/NAME/PORT.")
     private String prefix;
 
     @Option(
             names = "--root",
             paramLabel = "KEY",
             defaultValue = "/containers",
-            description = "Where the keys begin (default: ${DEFAULT-VALUE}).")
+            description = "The path of the keys in etcd (default: ${DEFAULT-VALUE}).")
     private String root;
 
     @Option(
             names = "--host-ip",
             paramLabel = "ADDRESS",
             description =
-                    "What a port on every address of the host is published as (default: the address of the host on"
-                            + " Docker's bridge).")
+                    "The address to publish for a port that is bound to every address of the host (default: the host's"
+                            + " address on Docker's bridge; for DNS records and load balancers, the instance's private address).")
     private String hostIp;
 
-    @Option(names = "--ignore-health", description = "Publish containers whatever their health checks say.")
+    @Option(names = "--ignore-health", description = "Publish containers regardless of their health checks.")
     boolean ignoreHealth;
 
     @Option(
             names = "--withdraw-on-stop-signal",
-            description = "Withdraw a container when it is sent a stop signal, not only when it has stopped.")
+            description = "Withdraw a container as soon as it receives a stop signal.")
     boolean withdrawOnStopSignal;
 
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
             defaultValue = "60s",
-            description = "How long keys outlive this tool (default: ${DEFAULT-VALUE}).")
+            description = "How long the keys stay after this tool or its host dies (default: ${DEFAULT-VALUE}).")
     Duration ttl;
 
     @Option(
             names = "--interval",
             paramLabel = "DURATION",
             defaultValue = "30s",
-            description = "How often everything is compared, beside what Docker's events tell (default:"
+            description = "How often Docker and etcd are read again, in addition to Docker's events (default:"
                     + " ${DEFAULT-VALUE}).")
     Duration interval;
 
@@ -71,28 +74,35 @@ public final class PresenceOptions extends OptionGroup {
             names = "--stop-timeout",
             paramLabel = "DURATION",
             defaultValue = "30s",
-            description = "How long a removal that fails is retried at the end (default: ${DEFAULT-VALUE}).")
+            description = "How long a failed deletion is retried when this tool stops (default: ${DEFAULT-VALUE}).")
     Duration stopTimeout;
 
     /** @throws RollcallException usage, with a sentence that names the option, when one cannot be used */
     void check() {
         check(all == names.isEmpty(), "which containers? Give --container NAME, or --all");
-        check(all || labels.isEmpty(), "--label goes with --all");
+        check(all || labels.isEmpty(), "--label requires --all");
         // As Docker has it; a name is part of keys.
         names.forEach(name -> check(
                 name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*"),
                 "--container is '" + name + "': expected a container's name"));
         labels.forEach(label ->
                 check(label.matches("[^=\\s]+(=.*)?"), "--label is '" + label + "': expected KEY or KEY=VALUE"));
-        check(root.matches("/" + SEGMENTS), "--root is '" + root + "': expected a key such as /containers");
         check(
-                prefix == null || prefix.matches(SEGMENTS),
-                "--prefix is '" + prefix + "': expected a name such as web or eu/web");
+                root.startsWith("/") && isPath(root.substring(1)),
+                "--root is '" + root + "': expected a key such as /containers");
+        check(prefix == null || isPath(prefix), "--prefix is '" + prefix + "': expected a name such as web or eu/web");
         check(hostIp == null || hostIp() != null, "--host-ip is '" + hostIp + "': expected an address");
         check(
                 ttl.toSeconds() >= 3 && ttl.compareTo(Duration.ofDays(1)) <= 0,
                 "--ttl is out of range: expected 3s to 24h");
         check(interval.toMillis() >= 1_000, "--interval is less than 1s");
+    }
+
+    /** Returns true if the text is one or more non-empty segments between slashes, without spaces or control characters. */
+    static boolean isPath(String text) {
+        return text.length() <= LONGEST_PATH
+                && !("/" + text + "/").contains("//")
+                && text.chars().allMatch(c -> c > ' ' && c != 0x7f);
     }
 
     String root() {

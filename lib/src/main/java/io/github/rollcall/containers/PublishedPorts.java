@@ -1,7 +1,6 @@
 package io.github.rollcall.containers;
 
-import com.github.dockerjava.api.model.Container;
-import com.github.dockerjava.api.model.ContainerPort;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
@@ -9,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A container and its published ports, as Docker's list of containers has them ({@code GET /containers/json}). Immutable.
@@ -22,6 +20,8 @@ import java.util.stream.Stream;
  *     after it where it is not TCP
  */
 public record PublishedPorts(String id, String name, String state, String health, SortedMap<String, Address> ports) {
+    static final String NO_PORT = "without a published port";
+
     /** Docker has a container's health nowhere else in the list than here: "Up 5 minutes (healthy)". */
     private static final Pattern HEALTH = Pattern.compile("\\((?:health: )?(healthy|unhealthy|starting)\\)$");
 
@@ -42,7 +42,7 @@ public record PublishedPorts(String id, String name, String state, String health
             return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
         }
 
-        private boolean isLoopback() {
+        boolean isLoopback() {
             return host.startsWith("127.") || host.equals("::1");
         }
 
@@ -57,44 +57,49 @@ public record PublishedPorts(String id, String name, String state, String health
         }
     }
 
-    /** @throws IllegalStateException when it is none of Docker's */
-    static PublishedPorts of(Container listed) {
-        if (listed.getId() == null || listed.getState() == null) {
+    /**
+     * Reads one element of Docker's list of containers. A missing field and an empty field mean the same.
+     *
+     * @throws IllegalStateException if the element does not describe a container
+     */
+    static PublishedPorts of(JsonNode listed) {
+        if (listed.path("Id").asText("").isEmpty() || !listed.path("State").isTextual()) {
             throw new IllegalStateException("a list without containers");
         }
         SortedMap<String, Address> ports = new TreeMap<>();
-        for (ContainerPort port : listed.getPorts() == null ? new ContainerPort[0] : listed.getPorts()) {
+        for (JsonNode port : listed.path("Ports")) {
             // A port that is exposed and not published has no public one, or 0.
-            if (port.getPublicPort() != null && port.getPublicPort() != 0) {
-                boolean isTcp = port.getType() == null || port.getType().equals("tcp");
+            if (port.path("PublicPort").asInt() != 0) {
                 ports.merge(
-                        port.getPrivatePort() + (isTcp ? "" : "-" + port.getType()),
-                        new Address(port.getIp() == null ? "" : port.getIp(), port.getPublicPort()),
+                        ContainerPort.of(port).toString(),
+                        new Address(
+                                port.path("IP").asText(""),
+                                port.path("PublicPort").asInt()),
                         BinaryOperator.minBy(BEST));
             }
         }
-        String status = String.valueOf(listed.getStatus());
+        String status = listed.path("Status").asText("");
         Matcher found = HEALTH.matcher(status);
         String health = found.find() ? found.group(1) : "";
         // "Up 3 seconds (health: starting)"
         boolean isNew = health.equals("starting") && status.contains("second");
-        return new PublishedPorts(listed.getId(), name(listed), listed.getState(), isNew ? "started" : health, ports);
+        return new PublishedPorts(
+                listed.path("Id").asText(),
+                name(listed),
+                listed.path("State").asText(),
+                isNew ? "started" : health,
+                ports);
     }
 
     /** It has one name more for each container that links to it, with a second slash. */
-    private static String name(Container listed) {
-        return Stream.of(listed.getNames() == null ? new String[0] : listed.getNames())
-                .filter(name -> name.lastIndexOf('/') <= 0)
-                .findFirst()
-                .map(name -> name.replaceFirst("^/", ""))
-                .orElse("");
-    }
-
-    /** The same container, with this address in place of every address of the host. */
-    PublishedPorts at(String hostIp) {
-        SortedMap<String, Address> at = new TreeMap<>(ports);
-        at.replaceAll((port, address) -> address.isWildcard() ? new Address(hostIp, address.port()) : address);
-        return new PublishedPorts(id, name, state, health, at);
+    private static String name(JsonNode listed) {
+        for (JsonNode element : listed.path("Names")) {
+            String name = element.asText("");
+            if (name.lastIndexOf('/') <= 0) {
+                return name.substring(name.lastIndexOf('/') + 1);
+            }
+        }
+        return "";
     }
 
     PublishedPorts as(String state, String health) {
@@ -103,17 +108,27 @@ public record PublishedPorts(String id, String name, String state, String health
 
     /** Why it is not to be published, in a word or two, or null when it is. A paused one answers nobody. */
     public String notPublishedBecause(boolean ignoreHealth) {
+        String reason = notServingBecause(ignoreHealth);
+        return reason == null && ports.isEmpty() ? NO_PORT : reason;
+    }
+
+    /** Returns the reason why the container must not receive requests, or null if it is running and healthy. */
+    String notServingBecause(boolean ignoreHealth) {
         if (!state.equals("running")) {
             return state.isEmpty() ? "unknown" : state;
         }
         if (!ignoreHealth && !health.isEmpty() && !health.equals("healthy")) {
             return health.equals("unhealthy") ? health : "not healthy yet";
         }
-        return ports.isEmpty() ? "without a published port" : null;
+        return null;
     }
 
     /** Its keys and values below {@code root}. */
     public Map<String, String> keys(String root) {
+        return keys(root, name, ports);
+    }
+
+    static Map<String, String> keys(String root, String name, Map<String, Address> ports) {
         Map<String, String> keys = new TreeMap<>();
         ports.forEach((port, address) -> {
             String key = root + "/" + name + "/" + port;

@@ -37,6 +37,7 @@ public final class DockerProxy implements AutoCloseable {
     private volatile String allowed = ".*";
     private volatile String inPlaceOfLists;
     private volatile String inPlaceOfEvents;
+    private volatile String inPlaceOfBridge;
 
     private DockerProxy(DockerServer docker, Tls tls) {
         this.docker = docker;
@@ -117,6 +118,11 @@ public final class DockerProxy implements AutoCloseable {
         inPlaceOfEvents = body;
     }
 
+    /** Responds to requests for the default bridge network with this body from now on. */
+    public void answerBridge(String body) {
+        inPlaceOfBridge = body;
+    }
+
     /** Cuts all connections that are open. */
     public void cut() {
         open.forEach(DockerProxy::close);
@@ -176,6 +182,9 @@ public final class DockerProxy implements AutoCloseable {
         String body = request.startsWith("GET /containers/json")
                 ? inPlaceOfLists
                 : request.startsWith("GET /events") ? inPlaceOfEvents : null;
+        if (request.startsWith("GET /networks/bridge")) {
+            body = inPlaceOfBridge;
+        }
         if (!request.matches(allowed)) {
             return "HTTP/1.0 403 Forbidden\r\nContent-Type: text/html\r\n\r\n"
                     + "<html><body><h1>403 Forbidden</h1>Request forbidden by administrative rules.</body></html>";

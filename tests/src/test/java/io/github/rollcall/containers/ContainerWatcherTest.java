@@ -59,12 +59,13 @@ class ContainerWatcherTest extends EtcdPresenceScene {
         List<String> args = new ArrayList<>(List.of(more));
         args.addAll(List.of("--container", web + "," + db, "--interval", Durations.format(interval)));
         PresenceOptions options = options(args.toArray(String[]::new));
-        watcher = new ContainerWatcher(docker, options, shutdown, containers -> {
-            health = containers.stream().map(PublishedPorts::health).collect(Collectors.joining());
+        watcher = new ContainerWatcher(docker, options, container -> false, shutdown);
+        Thread thread = new Thread(() -> watcher.run(containers -> {
+            health = containers.stream().map(RunningContainer::health).collect(Collectors.joining());
             states.add(containers.stream()
-                    .collect(Collectors.toMap(PublishedPorts::name, PublishedPorts::state, (a, b) -> b, TreeMap::new)));
-        });
-        Thread thread = new Thread(watcher::run);
+                    .collect(Collectors.toMap(
+                            RunningContainer::name, RunningContainer::state, (a, b) -> b, TreeMap::new)));
+        }));
         closed(() -> {
             shutdown.request("the test is over");
             thread.join(10_000);

@@ -52,7 +52,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
         run.says("docker: warning: Docker at " + docker.host() + " cannot be reached");
         assertThat(http(run, "/readyz").statusCode()).isEqualTo(503);
         docker.startAgain();
-        run.says("docker: works again").says("always: published");
+        run.says("docker: recovered").says("always: published");
 
         docker.kill();
         run.says("docker: warning: ", 2);
@@ -62,7 +62,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
         docker.startAgain();
         docker.docker("start", "once");
 
-        run.says("docker: works again", 2);
+        run.says("docker: recovered", 2);
         await().untilAsserted(() -> assertThat(etcd.all(root + "/"))
                 .hasSize(4)
                 .containsEntry(
@@ -115,11 +115,11 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
         run.says("published");
 
         proxy.holdLists();
-        run.says("did not answer in 10s; retrying");
+        run.says("did not respond within 10s; retrying");
         assertThat(etcd.all(root + "/")).hasSize(2);
         proxy.letListsGo();
 
-        run.says("docker: works again");
+        run.says("docker: recovered");
         docker().docker("kill", web);
         awaitKeys(NOTHING);
     }
@@ -169,7 +169,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
                 etcdPresence("--all").env("DOCKER_HOST", etcd.url().toString()).run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
-        assertThat(run.err()).contains("answered HTTP 404 when asked for its events");
+        assertThat(run.err()).contains("returned HTTP 404 to the request for its events");
     }
 
     @Test
@@ -180,7 +180,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
         assertThat(run.err())
-                .contains("answered HTTP 404 when asked for its default bridge, which --host-ip does without");
+                .contains("returned HTTP 404 to the request for its default bridge (not needed with --host-ip)");
     }
 
     @Test
@@ -195,7 +195,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
 
         assertThat(refused.exit()).isEqualTo(77);
         assertThat(refused.err())
-                .contains("answered HTTP 403 when asked for its default bridge")
+                .contains("returned HTTP 403 to the request for its default bridge")
                 .contains("--host-ip")
                 .doesNotContain("<");
         awaitKeys(keys(web, "80"));
@@ -218,10 +218,10 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
             run.says("docker: warning: ", times);
             keysStay(Duration.ofMillis(200), keys(web, "80"));
             proxy.answerLists(null);
-            run.says("docker: works again", times);
+            run.says("docker: recovered", times);
         }
 
-        assertThat(run.count("what answers at " + proxy.host() + " is not Docker's API"))
+        assertThat(run.count("the server at " + proxy.host() + " is not Docker's API"))
                 .isEqualTo(times);
         assertThat(run.err()).doesNotContain("welcome", "Unexpected", "jackson", "withdrawn");
     }
@@ -244,7 +244,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
         // Before the lease, to which a restart gives its full minute again, ends.
         await().atMost(Duration.ofSeconds(40))
                 .untilAsserted(() -> assertThat(etcd.all(root + "/")).isEqualTo(keys(db, "80")));
-        run.says("etcd: works again");
+        run.says("etcd: recovered");
         assertThat(run.count("etcd: warning: ")).isOne();
     }
 
@@ -273,7 +273,7 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
         assertThat(run.count("ready")).isZero();
         etcd.startAgain();
 
-        run.says("etcd: works again").says("ready published=\"nothing yet\"");
+        run.says("etcd: recovered").says("ready published=\"nothing yet\"");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.core.DockerClientConfig;
 import io.github.rollcall.containers.PublishedPorts.Address;
 import java.io.IOException;
@@ -26,8 +25,7 @@ class PublishedPortsTest {
 
     private static PublishedPorts parse(String json) {
         try {
-            return PublishedPorts.of(
-                    DockerClientConfig.getDefaultObjectMapper().readValue(json.replace('\'', '"'), Container.class));
+            return PublishedPorts.of(DockerClientConfig.getDefaultObjectMapper().readTree(json.replace('\'', '"')));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -58,8 +56,9 @@ class PublishedPortsTest {
     @ParameterizedTest
     @CsvSource({"''", "0.0.0.0", "::"})
     void aWildcardIsTheAddressThatIsGivenForIt(String wildcard) {
-        assertThat(running(port(wildcard, 80, 8080, "tcp")).at("10.9.8.7").keys("/p"))
-                .isEqualTo(Map.of("/p/web/80/host", "10.9.8.7", "/p/web/80/port", "8080"));
+        Address binding = running(port(wildcard, 80, 8080, "tcp")).ports().get("80");
+
+        assertThat(new Endpoint.OnHost(binding).published("10.9.8.7")).hasToString("10.9.8.7:8080");
     }
 
     @Test

@@ -82,7 +82,7 @@ class LeaseTest extends EtcdScene {
         EtcdProxy slow = closed(EtcdProxy.before(server))
                 .refuse("lease/keepalive", Status.Code.UNKNOWN, "context deadline exceeded");
         Lease lease = Lease.grant(connect(slow.url(), server.url()), Duration.ofMinutes(1));
-        assertThat(catchThrowableOfType(RollcallException.class, lease::renew)).hasMessageContaining("did not answer");
+        assertThat(catchThrowableOfType(RollcallException.class, lease::renew)).hasMessageContaining("did not respond");
 
         lease.renew();
 

@@ -1,0 +1,30 @@
+package io.github.rollcall.containers;
+
+import io.github.rollcall.membership.ConfigPath;
+import io.github.rollcall.membership.MemberClass;
+import io.github.rollcall.membership.MemberKey;
+import org.jspecify.annotations.NullMarked;
+
+/** A key of lbmanager that a container's label asks for. */
+@NullMarked
+record Announcement(ConfigPath path, MemberKey member) {
+    /** Returns the whole key in etcd. */
+    String key() {
+        return path.key(member.toString());
+    }
+
+    boolean isSingle() {
+        return member.balancer().memberClass() == MemberClass.SINGLE;
+    }
+
+    /** Returns true if the key has no port. It then names the whole host, and several containers may ask for it. */
+    boolean isShared() {
+        return member.member().port() == null;
+    }
+
+    /** Returns the prefix of the keys of class {@code single} in the same load balancer. */
+    String singlePrefix() {
+        String balancer = member.balancer().toString();
+        return path.key(balancer.substring(0, balancer.lastIndexOf('/') + 1) + MemberClass.SINGLE.word() + "/");
+    }
+}

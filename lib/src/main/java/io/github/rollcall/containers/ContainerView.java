@@ -1,0 +1,55 @@
+package io.github.rollcall.containers;
+
+import io.github.rollcall.etcd.LeasedKeys;
+import io.github.rollcall.process.Status;
+import io.github.rollcall.process.Status.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A snapshot of one container for the status page and the metrics.
+ *
+ * @param problems one sentence for each label or record that is ignored
+ */
+@NullMarked
+record ContainerView(
+        Status.Subject subject, List<String> problems, boolean isPublished, boolean isInSync, long leaseLosses) {
+    static ContainerView of(ContainerPresence presence, Claims claims, Map<String, LeasedKeys> shared) {
+        LeasedKeys lease = presence.lease();
+        String failure = Objects.requireNonNullElse(lease.notInSyncBecause(), "");
+        boolean isInSync = failure.isEmpty();
+        List<String> problems =
+                presence.publication().map(Publication::problems).orElse(List.of());
+        List<Status.Member> members = new ArrayList<>();
+        presence.publication().filter(Publication::isActive).ifPresent(publication -> {
+            publication.ports().forEach((port, address) -> members.add(member(port + " at " + address, lease)));
+            for (Announcement announcement : publication.announcements()) {
+                String name = announcement.member().toString();
+                members.add(
+                        claims.isSuperseded(publication, announcement)
+                                ? new Status.Member(name, false, false, Level.OK, "", Publisher.SUPERSEDED)
+                                : member(name, shared.getOrDefault(announcement.key(), lease)));
+            }
+            publication.dns().names().forEach(name -> members.add(member("DNS " + name, lease)));
+        });
+        Level level = !problems.isEmpty() ? Level.ERROR : isInSync ? Level.OK : Level.WARNING;
+        String summary = !presence.reason().isEmpty()
+                ? "not published: " + presence.reason()
+                : isInSync ? "published" : "not in etcd yet";
+        Status.Subject subject = new Status.Subject(
+                presence.name(), level, summary, members, failure, isInSync ? null : lease.retryAt());
+        return new ContainerView(subject, problems, presence.isPublished(), isInSync, lease.losses());
+    }
+
+    private static Status.Member member(String name, LeasedKeys lease) {
+        boolean isWritten = lease.isInSync();
+        return new Status.Member(name, true, isWritten, isWritten ? Level.OK : Level.WARNING, "", "");
+    }
+
+    String name() {
+        return subject.name();
+    }
+}

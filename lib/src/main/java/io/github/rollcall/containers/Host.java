@@ -1,0 +1,15 @@
+package io.github.rollcall.containers;
+
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * This host as other hosts and load balancers know it.
+ *
+ * @param instanceId the EC2 instance id, which is present with {@code --announce}
+ * @param address the address at which other hosts reach a port that is bound to every address of this host
+ */
+@NullMarked
+record Host(Optional<String> instanceId, Optional<String> address) {
+    static final String NO_ADDRESS = "the address of this host is unknown; set it with --host-ip";
+}

@@ -1,0 +1,40 @@
+package io.github.rollcall.containers;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What etcd should hold for one container while the container can serve requests.
+ *
+ * @param obstacle the reason why nothing is published at the moment, in a few words
+ * @param ports the addresses for the keys below {@code --root}, by port name
+ * @param problems one sentence for each label or record that is ignored
+ */
+@NullMarked
+record Publication(
+        RunningContainer container,
+        Optional<String> obstacle,
+        SortedMap<String, PublishedPorts.Address> ports,
+        DnsRecords.Result dns,
+        List<Announcement> announcements,
+        List<String> problems) {
+    String id() {
+        return container.id();
+    }
+
+    boolean isActive() {
+        return obstacle.isEmpty();
+    }
+
+    Instant startedAt() {
+        return container.details().map(ContainerDetails::startedAt).orElse(Instant.EPOCH);
+    }
+
+    /** Returns the same publication, withheld for this reason. */
+    Publication withheld(String reason) {
+        return new Publication(container, Optional.of(reason), ports, dns, announcements, problems);
+    }
+}

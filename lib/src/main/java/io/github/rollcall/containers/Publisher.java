@@ -1,0 +1,208 @@
+package io.github.rollcall.containers;
+
+import io.github.rollcall.containers.ContainerPresence.Selection;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.LeasedKeys;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.process.Status;
+import io.github.rollcall.tool.Log;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the keys in etcd equal to the latest publications. This class is thread-safe, and it never waits for etcd under its lock. */
+@NullMarked
+final class Publisher {
+    static final String SUPERSEDED = "deleted in a switch; restart the container to announce it again";
+
+    private final EtcdConnection etcd;
+    private final PresenceOptions options;
+    private final Runnable changed;
+    private final ChangeHistory history = new ChangeHistory();
+
+    /** The presences by name. A container that is recreated takes the place of the previous one. */
+    private final Map<String, ContainerPresence> presences = new TreeMap<>();
+
+    private final Claims claims = new Claims();
+    private final SharedKeys shared = new SharedKeys(this::newSharedLease);
+    private Function<Publication, Map<String, String>> journalRecord = publication -> Map.of();
+    private List<Publication> publications = List.of();
+    private boolean isClosed;
+
+    /** Calls {@code changed} whenever etcd has confirmed a change, without holding the lock. */
+    Publisher(EtcdConnection etcd, PresenceOptions options, Runnable changed) {
+        this.etcd = etcd;
+        this.options = options;
+        this.changed = changed;
+    }
+
+    /** Takes over what an earlier process knew about these containers, and writes to the journal from now on. */
+    synchronized void resume(AnnouncementJournal journal, List<Publication> current) {
+        journalRecord = journal::recordOf;
+        journal.restoreSwitches(current, claims);
+    }
+
+    /** Publishes these containers and withdraws all others. */
+    synchronized void publish(List<Publication> current) {
+        publications = current;
+        reconcile();
+    }
+
+    private void reconcile() {
+        if (isClosed) {
+            return;
+        }
+        claims.update(publications);
+        Map<String, Publication> byName = new HashMap<>();
+        publications.forEach(publication -> byName.put(publication.container().name(), publication));
+        Set<String> names = new TreeSet<>(options.names);
+        names.addAll(presences.keySet());
+        names.addAll(byName.keySet());
+        for (String name : names) {
+            ContainerPresence presence = presences.computeIfAbsent(name, this::newPresence);
+            Publication publication = byName.get(name);
+            if (publication == null) {
+                presence.stopped();
+            } else if (publication.isActive()) {
+                presence.publish(publication, keys(publication));
+            } else {
+                presence.withhold(publication);
+            }
+        }
+        presences.values().removeIf(ContainerPresence::isOver);
+        shared.update(claims.sharedKeys(publications));
+    }
+
+    private Map<String, String> keys(Publication publication) {
+        Map<String, String> keys = new TreeMap<>(
+                PublishedPorts.keys(options.root(), publication.container().name(), publication.ports()));
+        keys.putAll(publication.dns().keys());
+        keys.putAll(claims.ownKeys(publication));
+        keys.putAll(journalRecord.apply(publication));
+        return keys;
+    }
+
+    private ContainerPresence newPresence(String name) {
+        Selection selection = options.names.contains(name) ? Selection.BY_NAME : Selection.ALL;
+        return new ContainerPresence(name, selection, history, presence -> newLease(name, () -> confirmed(presence)));
+    }
+
+    private synchronized void confirmed(ContainerPresence presence) {
+        presence.confirmed();
+    }
+
+    private LeasedKeys newSharedLease(String key) {
+        return newLease(key, () -> {});
+    }
+
+    private LeasedKeys newLease(String subject, Runnable confirmed) {
+        return new LeasedKeys(etcd, subject, options.ttl, options.interval, new LeasedKeys.Owner() {
+            @Override
+            public void deleted(Map<String, String> keysAndValues) {
+                keysDeleted(subject, keysAndValues);
+            }
+
+            @Override
+            public void changed() {
+                confirmed.run();
+                changed.run();
+            }
+
+            @Override
+            public boolean isDeletionSignificant(String key) {
+                return !isBelowRoot(key)
+                        && announcementOf(key).filter(Announcement::isSingle).isPresent();
+            }
+
+            @Override
+            public String groupOf(String key) {
+                // The other keys lie among those of other hosts, so each is read on its own.
+                return isBelowRoot(key) ? "" : key;
+            }
+
+            private boolean isBelowRoot(String key) {
+                return key.startsWith(options.root() + "/" + subject + "/");
+            }
+        });
+    }
+
+    /** Gives up the keys that lbmanager deleted in a switch. All other deleted keys are written again. */
+    private void keysDeleted(String subject, Map<String, String> deleted) {
+        Map<String, String> switched = new TreeMap<>(deleted);
+        switched.keySet()
+                .removeIf(
+                        key -> announcementOf(key).filter(this::isSwitchedAway).isEmpty());
+        if (switched.size() < deleted.size()) {
+            Log.of(subject).info("restoring them");
+        }
+        synchronized (this) {
+            switched.forEach((key, value) -> {
+                claims.supersedeDeleted(key, value);
+                Log.of(subject).info("the key was " + SUPERSEDED, "key", key);
+                history.add(subject, "superseded: " + key, "done");
+            });
+            reconcile();
+        }
+    }
+
+    /** A key of class {@code multiple} is also deleted in a switch, when its load balancer changes to class {@code single}. */
+    private boolean isSwitchedAway(Announcement announcement) {
+        return announcement.isSingle() || !etcd.all(announcement.singlePrefix()).isEmpty();
+    }
+
+    private synchronized Optional<Announcement> announcementOf(String key) {
+        return claims.announcementOf(key);
+    }
+
+    /** Withdraws everything for good, and returns the containers and keys whose removal etcd has not confirmed in time. */
+    Set<String> close(Duration within) {
+        Map<String, CompletableFuture<Boolean>> ends = new TreeMap<>();
+        synchronized (this) {
+            isClosed = true;
+            presences.forEach((name, presence) -> ends.put(name, presence.end(within)));
+            shared.leases().forEach((key, lease) -> ends.put(key, lease.close(within)));
+        }
+        ends.values().removeIf(CompletableFuture::join);
+        return ends.keySet();
+    }
+
+    /** Returns the reason why etcd does not have the desired keys, or null if it has them. */
+    synchronized @Nullable String notInSyncBecause() {
+        Map<String, LeasedKeys> leases = shared.leases();
+        presences.forEach((name, presence) -> leases.put(name, presence.lease()));
+        for (Map.Entry<String, LeasedKeys> lease : leases.entrySet()) {
+            String why = lease.getValue().notInSyncBecause();
+            if (why != null) {
+                return lease.getKey() + ": " + why;
+            }
+        }
+        return null;
+    }
+
+    synchronized List<String> publishedNames() {
+        return presences.values().stream()
+                .filter(ContainerPresence::isPublished)
+                .map(ContainerPresence::name)
+                .toList();
+    }
+
+    synchronized List<ContainerView> views() {
+        Map<String, LeasedKeys> sharedLeases = shared.leases();
+        return presences.values().stream()
+                .map(presence -> ContainerView.of(presence, claims, sharedLeases))
+                .toList();
+    }
+
+    List<Status.Change> changes() {
+        return history.newestFirst();
+    }
+}

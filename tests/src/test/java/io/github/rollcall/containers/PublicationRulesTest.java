@@ -1,0 +1,322 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.RollcallException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** What is published for a container, as a function of Docker's responses and the options. */
+class PublicationRulesTest {
+    private static final String API = "alb/us-east-1/api/multiple";
+    private static final String SINGLE = "alb/us-east-1/api/single";
+    private static final Host HOST = new Host(Optional.of("i-1"), Optional.of("10.0.1.7"));
+
+    /** Builds Docker's responses for one container. */
+    private static final class Container {
+        private final ObjectNode listed = json("{'Names':['/Shop_web.1'],'State':'running','Ports':[]}");
+        private final ObjectNode inspected = json("{'State':{}}");
+
+        Container(String id) {
+            listed.put("Id", id.repeat(64));
+        }
+
+        Container port(int inside, String ip, int outside) {
+            listed.withArrayProperty("Ports")
+                    .addObject()
+                    .put("PrivatePort", inside)
+                    .put("IP", ip)
+                    .put("PublicPort", outside)
+                    .put("Type", "");
+            inspected.withObject("/Config/ExposedPorts").putObject(inside + "/tcp");
+            return this;
+        }
+
+        Container label(String name, String value) {
+            listed.withObjectProperty("Labels").put(name, value);
+            return this;
+        }
+
+        Container variable(String name, String value) {
+            inspected.withArray("/Config/Env").add(name + "=" + value);
+            return this;
+        }
+
+        Container network(String name, String v4, String v6) {
+            listed.withObject("/NetworkSettings/Networks")
+                    .putObject(name)
+                    .put("IPAddress", v4)
+                    .put("GlobalIPv6Address", v6);
+            return this;
+        }
+
+        Container startedAt(int second) {
+            inspected
+                    .withObjectProperty("State")
+                    .put("StartedAt", Instant.ofEpochSecond(second).toString());
+            return this;
+        }
+
+        Publication with(String... args) {
+            return on(HOST, args);
+        }
+
+        Publication on(Host host, String... args) {
+            return new PublicationRules(ContainerWatcherTest.options("--all"), discovery(args), host)
+                    .of(new RunningContainer(
+                            ListedContainer.of(listed), "172.17.0.1", Optional.of(ContainerDetails.of(inspected))));
+        }
+    }
+
+    private static ObjectNode json(String text) {
+        try {
+            return (ObjectNode) new ObjectMapper().readTree(text.replace('\'', '"'));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static DiscoveryOptions discovery(String... args) {
+        DiscoveryOptions options = new DiscoveryOptions();
+        new CommandLine(options)
+                .registerConverter(Duration.class, Durations::parse)
+                .parseArgs(args);
+        options.check();
+        return options;
+    }
+
+    private static Container web() {
+        return new Container("a").port(80, "0.0.0.0", 32768);
+    }
+
+    private static List<String> keys(Publication publication) {
+        return publication.announcements().stream().map(Announcement::key).toList();
+    }
+
+    @Test
+    void labelsHaveNoEffectWithoutTheOptions() {
+        Publication plain =
+                web().label("rollcall.announce", API).label("rollcall.x", "y").with();
+
+        assertThat(plain.ports()).hasToString("{80=172.17.0.1:32768}");
+        assertThat(plain.announcements()).isEmpty();
+        assertThat(plain.dns().keys()).isEmpty();
+        assertThat(plain.problems()).isEmpty();
+    }
+
+    @Test
+    void aLabelListsTargetsOfEveryType() {
+        String targets = API
+                + ", /lb/alb/us-east-1/byip/multiple/ip\telb/us-east-1/web/single,route53/us-east-1/Z1/A.example.com./multiple\r";
+
+        assertThat(keys(web().label("rollcall.announce", targets).with("--announce", "--config-path", "/lb/")))
+                .containsExactly(
+                        "/lb/" + API + "/i-1:32768",
+                        "/lb/alb/us-east-1/byip/multiple/10.0.1.7:32768",
+                        "/lb/elb/us-east-1/web/single/i-1",
+                        "/lb/route53/us-east-1/Z1/a.example.com/multiple/10.0.1.7");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            rollcall.announce     | alb/us-east-1/x/multiple         | several ports (443, 80, 9000); use the label rollcall.PORT.announce
+            rollcall.81.announce  | alb/us-east-1/x/multiple         | port 81 is not published
+            rollcall.81.announce  | elb/us-east-1/x/multiple         | port 81 is not published
+            rollcall.9000.announce| alb/us-east-1/x/multiple         | published only on 127.0.0.1
+            rollcall.web.announce | alb/us-east-1/x/multiple         | 'web' is not a port
+            rollcall..announce    | alb/us-east-1/x/multiple         | '' is not a port
+            rollcall.anounce      | alb/us-east-1/x/multiple         | the label is unknown
+            rollcall.443.announce | alb/us-east-1/x/multiple/i-2:80  | a target ends with its class
+            rollcall.443.announce | alb/us-east-1a/x/multiple        | is not a region
+            rollcall.443.announce | x                                | is not a type
+            rollcall.80/tcp.announce | alb/us-east-1/api/single      | can have only one key
+            """)
+    void aBadLabelIsExplainedAndTheOthersWork(String label, String value, String explanation) {
+        Publication publication = web().port(443, "", 32769)
+                .port(9000, "127.0.0.1", 9000)
+                .label("rollcall.80.announce", API)
+                .label(label, value)
+                .with("--announce");
+
+        assertThat(publication.problems()).singleElement().asString().contains(explanation);
+        assertThat(keys(publication)).containsExactly("/lbManager/" + API + "/i-1:32768");
+        assertThat(publication.isActive()).isTrue();
+    }
+
+    @Test
+    void aHugeLabelGivesOneShortMessage() {
+        for (String value : List.of("x,".repeat(500_000), "alb/us" + "-a".repeat(500_000))) {
+            assertThat(web().label("rollcall.announce", value)
+                            .with("--announce")
+                            .problems())
+                    .singleElement()
+                    .asString()
+                    .hasSizeLessThan(400);
+        }
+    }
+
+    @Test
+    void theServiceNameFollowsItsPrecedence() {
+        Container web = web();
+        assertThat(name(web)).isEqualTo("shop-web-1");
+        assertThat(name(web.label("com.docker.compose.service", "compose"))).isEqualTo("compose");
+        assertThat(name(web.variable("SERVICE_NAME", "variable"))).isEqualTo("variable");
+        assertThat(name(web.label("SERVICE_NAME", "label"))).isEqualTo("label");
+        assertThat(name(web.variable("SERVICE_81_NAME", "other"))).isEqualTo("label");
+        assertThat(name(web.variable("SERVICE_80_NAME", "port"))).isEqualTo("port");
+        assertThat(name(web.label("rollcall.service", "own"))).isEqualTo("own");
+        assertThat(name(web.label("rollcall.80.service", "own80"))).isEqualTo("own80");
+    }
+
+    private static String name(Container container) {
+        return container
+                .with("--dns", "Example.com.", "--announce")
+                .dns()
+                .names()
+                .first()
+                .replace(".example.com", "");
+    }
+
+    @Test
+    void serviceIgnoreAffectsOnlyDns() {
+        Container web = web().port(443, "", 32769).variable("SERVICE_443_IGNORE", "true");
+        assertThat(web.with("--dns", "example.com", "--dns-ttl", "1m").dns().keys())
+                .hasSize(1)
+                .allSatisfy((key, value) -> {
+                    assertThat(key).matches("/skydns/com/example/shop-web-1/80/a{12}-[0-9a-f]{8}");
+                    assertThat(value).isEqualTo("{\"host\":\"10.0.1.7\",\"port\":32768,\"ttl\":60}");
+                });
+
+        Publication ignored = web.label("SERVICE_IGNORE", "1").with("--dns", "example.com");
+        assertThat(ignored.dns().keys()).isEmpty();
+        assertThat(ignored.ports()).hasSize(2);
+    }
+
+    @Test
+    void clonedContainersOnTwoHostsHaveDifferentRecords() {
+        Host other = new Host(Optional.empty(), Optional.of("10.0.1.8"));
+
+        assertThat(web().with("--dns", "x").dns().keys().keySet())
+                .doesNotContainAnyElementsOf(
+                        web().on(other, "--dns", "x").dns().keys().keySet());
+    }
+
+    @Test
+    void everyNameBecomesAValidLabelOrAProblem() {
+        Random random = new Random(33);
+        String alphabet = "aZ09-_./*\" \u00e9\u0130\n";
+        for (int i = 0; i < 2_000; i++) {
+            StringBuilder name = new StringBuilder();
+            random.ints(random.nextInt(100), 0, alphabet.length()).forEach(at -> name.append(alphabet.charAt(at)));
+            assertThat(DnsRecords.label(name.toString())).matches("|[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+        }
+        assertThat(DnsRecords.label("a".repeat(70) + "1")).isNotEqualTo(DnsRecords.label("a".repeat(70) + "2"));
+        assertThat(web().label("rollcall.service", "__").with("--dns", "x").problems())
+                .singleElement()
+                .asString()
+                .contains("'__'");
+    }
+
+    @Test
+    void aSelectedNetworkGivesTheContainersOwnAddresses() {
+        Container db = new Container("b")
+                .port(5432, "", 0)
+                .network("app", "10.8.0.2", "fd00:0::2")
+                .label("rollcall.announce", API);
+        Publication publication = db.with("--network", "other,app", "--dns", "x", "--announce");
+
+        assertThat(publication.ports()).hasToString("{5432=10.8.0.2:5432}");
+        assertThat(publication.dns().keys().values())
+                .containsExactlyInAnyOrder(
+                        "{\"host\":\"10.8.0.2\",\"port\":5432,\"ttl\":10}",
+                        "{\"host\":\"fd00::2\",\"port\":5432,\"ttl\":10}");
+        assertThat(keys(publication)).containsExactly("/lbManager/" + API + "/10.8.0.2:5432");
+        assertThat(db.with("--network", "other").obstacle()).contains("without a published port");
+        assertThat(web().with("--network", "app").ports()).hasToString("{80=172.17.0.1:32768}");
+    }
+
+    @Test
+    void aContainerWithoutPortsGetsAnAddressRecord() {
+        Publication publication =
+                new Container("b").network("app", "10.8.0.2", "").with("--network", "app", "--dns", "x");
+
+        assertThat(publication.isActive()).isTrue();
+        assertThat(publication.dns().keys().values()).containsExactly("{\"host\":\"10.8.0.2\",\"ttl\":10}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--dns a..b",
+        "--dns a_b.c",
+        "--dns=",
+        "--dns-ttl 0s --dns x",
+        "--dns-path skydns --dns x",
+        "--dns-ttl 5s",
+        "--config-path /x",
+        "--config-path x --announce",
+        "--network="
+    })
+    void anInvalidOptionIsNamed(String line) {
+        assertThatThrownBy(() -> discovery(line.split(" ", -1)))
+                .isInstanceOf(RollcallException.class)
+                .hasMessageContaining(line.split("[ =]", -1)[0]);
+    }
+
+    @Test
+    void ofRivalsThatAppearTogetherTheLastStartedWins() {
+        Publication restarted = new Container("a")
+                .port(80, "", 1)
+                .label("rollcall.announce", SINGLE)
+                .startedAt(20)
+                .with("--announce");
+        Publication older = new Container("b")
+                .port(80, "", 2)
+                .label("rollcall.announce", SINGLE)
+                .startedAt(10)
+                .with("--announce");
+        Claims claims = new Claims();
+
+        claims.update(List.of(restarted, older));
+
+        assertThat(claims.ownKeys(restarted)).containsOnlyKeys("/lbManager/" + SINGLE + "/i-1:1");
+        assertThat(claims.ownKeys(older)).isEmpty();
+    }
+
+    @Test
+    void aDeletionDoesNotSupersedeALaterClaim() {
+        String key = "/lbManager/elb/us-east-1/web/single/i-1";
+        Publication blue = new Container("a")
+                .label("rollcall.announce", "elb/us-east-1/web/single")
+                .with("--announce");
+        Publication green = new Container("b")
+                .label("rollcall.announce", "elb/us-east-1/web/single")
+                .with("--announce");
+        Claims claims = new Claims();
+        claims.update(List.of(blue));
+        Map<String, String> written = claims.sharedKeys(List.of(blue));
+        claims.update(List.of(blue, green));
+
+        claims.supersedeDeleted(key, written.get(key));
+
+        assertThat(claims.sharedKeys(List.of(blue))).isEmpty();
+        assertThat(claims.sharedKeys(List.of(blue, green))).containsOnlyKeys(key);
+    }
+}
