@@ -19,6 +19,9 @@
 //DEPS software.amazon.awssdk:sts
 //DEPS software.amazon.awssdk:url-connection-client
 //DEPS io.etcd:jetcd-core
+//DEPS io.prometheus:prometheus-metrics-core
+//DEPS io.prometheus:prometheus-metrics-exposition-textformats
+//DEPS net.java.dev.jna:jna
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;

@@ -1,33 +1,96 @@
-# An Auto Scaling group whose instances are an etcd cluster: they found it, join it, and leave it before they are terminated. The
-# user data is examples/cloud-init/etcd-in-group.yaml: put the URL of your publication and the version into it.
+# An Auto Scaling group that runs an etcd cluster, with backups in S3. If all instances are lost, their replacements restore the
+# newest backup. The user data is examples/cloud-init/etcd-in-group.yaml: put the URL of your publication and the version into it.
 #
 #   aws cloudformation deploy --template-file etcd-in-group.yaml --stack-name etcd --capabilities CAPABILITY_IAM \
 #     --parameter-overrides ImageId=ami-... SubnetIds=subnet-...,subnet-... SecurityGroupIds=sg-...
 AWSTemplateFormatVersion: '2010-09-09'
-Description: An etcd cluster in an Auto Scaling group, by Rollcall's etcd-aws-cluster
+Description: An etcd cluster in an Auto Scaling group, managed by Rollcall's etcd-aws-cluster
 
 Parameters:
   ImageId:
     Type: AWS::EC2::Image::Id
-    Description: Debian 12 or later
+    Description: Debian 12, Ubuntu 24.04 or later
   InstanceType:
     Type: String
     Default: t3.small
   SubnetIds:
     Type: List<AWS::EC2::Subnet::Id>
-    Description: Of three zones
+    Description: Subnets in three Availability Zones
   SecurityGroupIds:
     Type: List<AWS::EC2::SecurityGroup::Id>
     Description: Allow TCP 2379 and 2380 among the instances, 2379 from the clients, and 443 to AWS and to your web server
   Size:
-    Description: At most 6, for a new instance joins before an old one goes, and the cluster has at most 7 members.
+    Description: At most 6, because a new instance joins before an old one leaves, and the cluster has at most 7 members
     Type: Number
     Default: 3
+    MinValue: 1
+    MaxValue: 6
   MaxSize:
+    Description: Greater than Size, so that a rolling update can launch an instance before it terminates one
     Type: Number
-    Default: 5
+    Default: 7
+    MinValue: 2
+  ExistingBucket:
+    Description: The backup bucket of an earlier stack, to restore its data. If this is empty, a new bucket is created.
+    Type: String
+    Default: ''
+
+# Rules cannot compare numbers, so each size has its own rule.
+Rules:
+  RoomAbove2:
+    RuleCondition: !Equals [!Ref Size, '2']
+    Assertions:
+      - Assert: !Not [!Contains [['2'], !Ref MaxSize]]
+        AssertDescription: MaxSize must be greater than Size
+  RoomAbove3:
+    RuleCondition: !Equals [!Ref Size, '3']
+    Assertions:
+      - Assert: !Not [!Contains [['2', '3'], !Ref MaxSize]]
+        AssertDescription: MaxSize must be greater than Size
+  RoomAbove4:
+    RuleCondition: !Equals [!Ref Size, '4']
+    Assertions:
+      - Assert: !Not [!Contains [['2', '3', '4'], !Ref MaxSize]]
+        AssertDescription: MaxSize must be greater than Size
+  RoomAbove5:
+    RuleCondition: !Equals [!Ref Size, '5']
+    Assertions:
+      - Assert: !Not [!Contains [['2', '3', '4', '5'], !Ref MaxSize]]
+        AssertDescription: MaxSize must be greater than Size
+  RoomAbove6:
+    RuleCondition: !Equals [!Ref Size, '6']
+    Assertions:
+      - Assert: !Not [!Contains [['2', '3', '4', '5', '6'], !Ref MaxSize]]
+        AssertDescription: MaxSize must be greater than Size
+
+Conditions:
+  CreatesBucket: !Equals [!Ref ExistingBucket, '']
 
 Resources:
+  Backups:
+    Type: AWS::S3::Bucket
+    Condition: CreatesBucket
+    # The backups outlive the stack.
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
+    Properties:
+      PublicAccessBlockConfiguration:
+        BlockPublicAcls: true
+        BlockPublicPolicy: true
+        IgnorePublicAcls: true
+        RestrictPublicBuckets: true
+      # A deleted backup can be recovered for three days. The instances are not allowed to delete versions.
+      VersioningConfiguration:
+        Status: Enabled
+      # Do not expire current objects. A group that finds no backups creates an empty cluster.
+      LifecycleConfiguration:
+        Rules:
+          - Status: Enabled
+            ExpiredObjectDeleteMarker: true
+            NoncurrentVersionExpiration:
+              NoncurrentDays: 3
+            AbortIncompleteMultipartUpload:
+              DaysAfterInitiation: 1
   Role:
     Type: AWS::IAM::Role
     Properties:
@@ -43,11 +106,12 @@ Resources:
           PolicyDocument:
             Version: '2012-10-17'
             Statement:
-              # examples/iam/etcd-aws-cluster.json
+              # examples/iam/etcd-aws-cluster.json and lifecycle-hooks.json
               - Effect: Allow
                 Action:
                   - autoscaling:DescribeAutoScalingInstances
                   - autoscaling:DescribeAutoScalingGroups
+                  - autoscaling:DescribeLifecycleHooks
                   - ec2:DescribeInstances
                 Resource: '*'
               - Effect: Allow
@@ -55,6 +119,21 @@ Resources:
                   - autoscaling:CompleteLifecycleAction
                   - autoscaling:RecordLifecycleActionHeartbeat
                 Resource: !Sub arn:${AWS::Partition}:autoscaling:${AWS::Region}:${AWS::AccountId}:autoScalingGroup:*:autoScalingGroupName/${AWS::StackName}
+              # examples/iam/etcd-backups.json
+              - Effect: Allow
+                Action: s3:ListBucket
+                Resource: !Sub
+                  - arn:${AWS::Partition}:s3:::${Bucket}
+                  - Bucket: !If [CreatesBucket, !Ref Backups, !Ref ExistingBucket]
+              - Effect: Allow
+                Action:
+                  - s3:PutObject
+                  - s3:GetObject
+                  - s3:DeleteObject
+                  - s3:AbortMultipartUpload
+                Resource: !Sub
+                  - arn:${AWS::Partition}:s3:::${Bucket}/etcd/*
+                  - Bucket: !If [CreatesBucket, !Ref Backups, !Ref ExistingBucket]
   Profile:
     Type: AWS::IAM::InstanceProfile
     Properties:
@@ -72,110 +151,71 @@ Resources:
         MetadataOptions:
           HttpTokens: required
         UserData:
-          Fn::Base64: |
-            #cloud-config
-            # An instance of an Auto Scaling group that is a member of the group's etcd cluster. Its role needs
-            # examples/iam/etcd-aws-cluster.json, and for the hooks autoscaling:CompleteLifecycleAction and
-            # autoscaling:RecordLifecycleActionHeartbeat; the group's security group has to allow ports 2379 and 2380 among its instances.
-            # examples/terraform and examples/cloudformation make all of it.
-            # A bundle of the tool from your web server, with its own Java: the tool needs nothing else. `./jbang publish` makes it, and
-            # writes your URL and the version into this file.
-            package_update: true
-            write_files:
-              # The server of the package must not start before the unit below has found out what it is part of.
-              - path: /usr/sbin/policy-rc.d
-                permissions: '0755'
-                content: |
-                  #!/bin/sh
-                  exit 101
-              # Two lifecycle hooks of the group, where it has them: "join" holds a launch until etcd has started, so that no old member is
-              # replaced before. "leave" holds a termination until the member has left, or could not for long: then the next joiner removes it.
-              - path: /usr/local/sbin/lifecycle-hooks
-                permissions: '0755'
-                content: |
-                  #!/bin/sh
-                  PATH=$PATH:/snap/bin
-                  metadata=${AWS_EC2_METADATA_SERVICE_ENDPOINT:-http://169.254.169.254}/latest
-                  get() {
-                    token=$(curl -fsS -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$metadata/api/token") &&
-                      curl -fsS -H "X-aws-ec2-metadata-token: $token" "$metadata/meta-data/$1"
-                  }
-                  of_instance() {
-                    aws autoscaling describe-auto-scaling-instances --instance-ids "$id" --output text --query "AutoScalingInstances[0].$1"
-                  }
-                  group_size() {
-                    aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$(of_instance AutoScalingGroupName)" \
-                      --output text --query 'AutoScalingGroups[0].DesiredCapacity'
-                  }
-                  hook() {
-                    name=$1
-                    shift
-                    aws autoscaling "$@" --lifecycle-hook-name "$name" \
-                      --auto-scaling-group-name "$(of_instance AutoScalingGroupName)" --instance-id "$id"
-                  }
-                  id=$(get instance-id) || exit
-                  AWS_DEFAULT_REGION=$(get placement/region) || exit
-                  export AWS_DEFAULT_REGION
-                  launched=no
-                  until [ "$(get autoscaling/target-lifecycle-state)" = Terminated ]; do
-                    # The file is etcd-aws-cluster's: without it, what is active is another etcd.
-                    if [ $launched = no ] && systemctl is-active --quiet etcd-in-group && [ -e /run/etcd/cluster ]; then
-                      case $(of_instance LifecycleState) in
-                        Pending*) hook join complete-lifecycle-action --lifecycle-action-result CONTINUE ;;
-                        # The answer does not have this instance yet.
-                        None) ;;
-                        ?*) launched=yes ;;
-                      esac
-                    fi
-                    sleep 5
-                  done
-                  # While the rest would be no quorum an instance with data stays, for an hour at most. A group that is deleted needs no quorum.
-                  end=$(($(date +%s) + 3600))
-                  until systemctl start etcd-leave || [ ! -d /var/lib/etcd/member ] || [ "$(group_size)" = 0 ] ||
-                    [ "$(date +%s)" -ge "$end" ]; do
-                    hook leave record-lifecycle-action-heartbeat
-                    sleep 5
-                  done
-                  hook leave complete-lifecycle-action --lifecycle-action-result CONTINUE
-              - path: /etc/systemd/system/lifecycle-hooks.service
-                content: |
-                  [Unit]
-                  Description=The group's lifecycle hooks wait for this node's member of the etcd cluster
-                  After=network-online.target
-                  [Service]
-                  EnvironmentFile=-/etc/default/etcd-in-group
-                  ExecStart=/usr/local/sbin/lifecycle-hooks
-                  Restart=on-failure
-                  RestartSec=5s
-                  [Install]
-                  WantedBy=multi-user.target
-            runcmd:
-              - apt-get install -y etcd-server etcd-client curl
-              # Ubuntu 24.04 has it as a snap only.
-              - apt-get install -y awscli || snap install aws-cli --classic
-              - rm /usr/sbin/policy-rc.d
+          Fn::Base64:
+            Fn::Sub:
               - |
-                set -e
-                bundle=etcd-aws-cluster-VERSION-linux-$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/').tar.gz
-                cd /tmp
-                curl -fsS --retry 10 --retry-connrefused -O -O "https://rollcall.example.com/bundles/{$bundle,$bundle.sha256}"
-                sha256sum -c "$bundle.sha256"
-                tar -xzf "$bundle" -C /opt
-                rm "$bundle" "$bundle.sha256"
-                ln -sf /opt/etcd-aws-cluster-VERSION/bin/etcd-aws-cluster /usr/local/bin/etcd-aws-cluster
-                cp /opt/etcd-aws-cluster-VERSION/lib/systemd/system/*.service /etc/systemd/system/
-                systemctl daemon-reload
-                # Not enable --now: where the image's own etcd runs, systemd takes it for this unit by then, and would leave it running.
-                systemctl enable etcd-in-group lifecycle-hooks
-                systemctl restart --no-block etcd-in-group lifecycle-hooks
+                #cloud-config
+                # Makes an instance of an Auto Scaling group a member of the group's etcd cluster. It needs Debian 12, Ubuntu 24.04 or later.
+                # The instance role needs etcd-aws-cluster.json, etcd-backups.json and lifecycle-hooks.json from examples/iam. The security
+                # group must allow ports 2379 and 2380 between the instances. examples/terraform and examples/cloudformation set all of this up.
+                # The tool is a bundle from your web server and includes its own Java. `./jbang publish` builds the bundle, and writes your URL
+                # and the version into this file.
+                package_update: true
+                write_files:
+                  # The package's etcd must not start before etcd-aws-cluster has found this node's cluster.
+                  - path: /usr/sbin/policy-rc.d
+                    permissions: '0755'
+                    content: |
+                      #!/bin/sh
+                      exit 101
+                  - path: /etc/default/etcd-in-group
+                    append: true
+                    content: |
+                      # The hook "join" holds a launch until the member is serving. The hook "leave" holds a termination until it has left.
+                      # Remove this line if the group has no lifecycle hooks.
+                      ROLLCALL_WATCH_OPTIONS="--launch-hook join --termination-hook leave"
+                      # If enabled, these two lines take backups, and restore the newest one after all instances are lost.
+                      ROLLCALL_BACKUP_URL=s3://${Bucket}/etcd
+                      ROLLCALL_START_OPTIONS="--restore latest"
+                runcmd:
+                  - apt-get install -y etcd-server etcd-client curl
+                  - rm /usr/sbin/policy-rc.d
+                  - |
+                    set -e
+                    # Ubuntu 22.04 ships etcd 3.3.
+                    if ETCD_UNSUPPORTED_ARCH=arm64 etcd --version | grep -E '^etcd Version: (2|3\.[0-3])\.' >&2; then
+                      echo 'Rollcall needs etcd 3.4 or later: use Debian 12 or Ubuntu 24.04, or install a newer etcd in /usr/local/bin' >&2
+                      exit 1
+                    fi
+                    bundle=etcd-aws-cluster-VERSION-linux-$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/').tar.gz
+                    cd /tmp
+                    curl -fsS --retry 10 --retry-connrefused -O -O "https://rollcall.example.com/bundles/{$bundle,$bundle.sha256}"
+                    sha256sum -c "$bundle.sha256"
+                    tar -xzf "$bundle" -C /opt
+                    rm "$bundle" "$bundle.sha256"
+                    ln -sf /opt/etcd-aws-cluster-VERSION/bin/etcd-aws-cluster /usr/local/bin/etcd-aws-cluster
+                    cp /opt/etcd-aws-cluster-VERSION/lib/systemd/system/*.service /etc/systemd/system/
+                    systemctl daemon-reload
+                    # Do not use enable --now. If the image's own etcd is running, systemd treats it as this unit and leaves it running.
+                    systemctl enable etcd-in-group etcd-watch
+                    systemctl restart --no-block etcd-in-group etcd-watch
+              - Bucket: !If [CreatesBucket, !Ref Backups, !Ref ExistingBucket]
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
-    # One at a time: a new member has to be in before the next old one leaves.
+    # Instances are replaced one at a time. A new member joins before the next old one leaves.
     UpdatePolicy:
       AutoScalingRollingUpdate:
         MaxBatchSize: 1
         MinInstancesInService: !Ref Size
         PauseTime: PT5M
+        # These processes could terminate a second instance during the update.
+        SuspendProcesses:
+          - HealthCheck
+          - ReplaceUnhealthy
+          - AZRebalance
+          - AlarmNotification
+          - ScheduledActions
+          - InstanceRefresh
     Properties:
       AutoScalingGroupName: !Ref AWS::StackName
       VPCZoneIdentifier: !Ref SubnetIds
@@ -191,7 +231,7 @@ Resources:
           LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING
           HeartbeatTimeout: 1800
           DefaultResult: ABANDON
-        # Longer than one try of etcd-leave: each prolongs it. When it is over, the instance goes, and the next joiner removes its member.
+        # etcd-watch extends this timeout with heartbeats. If it expires, the instance is terminated and another node removes its member.
         - LifecycleHookName: leave
           LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
           HeartbeatTimeout: 300
@@ -201,3 +241,8 @@ Outputs:
   Group:
     Description: For etcd-aws-cluster --client --asg NAME
     Value: !Ref Group
+  BackupUrl:
+    Description: For etcd-aws-cluster --list-backups --backup-url URL
+    Value: !Sub
+      - s3://${Bucket}/etcd
+      - Bucket: !If [CreatesBucket, !Ref Backups, !Ref ExistingBucket]

@@ -1,10 +1,10 @@
-# An Auto Scaling group whose instances are an etcd cluster: they found it, join it, and leave it before they are terminated.
-# Publish the tools first (./jbang publish), and give that publication's user data:
+# An Auto Scaling group that runs an etcd cluster, with backups in S3. If all instances are lost, their replacements restore the
+# newest backup. Publish the tools first (./jbang publish), and download that publication's user data:
 #
 #   curl -fsSO https://rollcall.example.com/cloud-init/etcd-in-group.yaml
 #   terraform apply -var image_id=ami-... -var 'subnet_ids=["subnet-...", ...]' -var 'security_group_ids=["sg-..."]'
 #
-# A group for another tool is the same with its user data and policy, and without the hooks.
+# terraform destroy does not delete a bucket that contains backups.
 
 terraform {
   required_version = ">= 1.3"
@@ -22,7 +22,7 @@ variable "name" {
 }
 
 variable "image_id" {
-  description = "Debian 12 or later; cloud-init and its processor's kind of bundle are all that is needed."
+  description = "Debian 12, Ubuntu 24.04 or later, with cloud-init. Publish a bundle for its processor architecture."
   type        = string
 }
 
@@ -32,7 +32,7 @@ variable "instance_type" {
 }
 
 variable "subnet_ids" {
-  description = "Of three zones."
+  description = "Subnets in three Availability Zones."
   type        = list(string)
 }
 
@@ -42,9 +42,14 @@ variable "security_group_ids" {
 }
 
 variable "size" {
-  description = "At most 6: a new instance joins before an old one goes, and the cluster has at most 7 members."
+  description = "The number of members."
   type        = number
   default     = 3
+
+  validation {
+    condition     = contains([1, 2, 3, 4, 5, 6], var.size)
+    error_message = "The size must be 1 to 6: a new instance joins before an old one leaves, and the cluster has at most 7 members."
+  }
 }
 
 variable "user_data" {
@@ -54,6 +59,60 @@ variable "user_data" {
 }
 
 data "aws_partition" "current" {}
+
+locals {
+  backup_url = "s3://${aws_s3_bucket.backups.bucket}/etcd"
+  # This enables the two backup settings that the user data has as comments.
+  user_data = replace(replace(file(var.user_data), "#ROLLCALL_", "ROLLCALL_"), "s3://BUCKET/PREFIX", local.backup_url)
+}
+
+resource "aws_s3_bucket" "backups" {
+  bucket_prefix = "${lower(var.name)}-backups-"
+}
+
+resource "aws_s3_bucket_public_access_block" "backups" {
+  bucket                  = aws_s3_bucket.backups.id
+  block_public_acls       = true
+  block_public_policy     = true
+  ignore_public_acls      = true
+  restrict_public_buckets = true
+}
+
+# A deleted backup can be recovered for three days. The instances are not allowed to delete versions.
+resource "aws_s3_bucket_versioning" "backups" {
+  bucket = aws_s3_bucket.backups.id
+
+  versioning_configuration {
+    status = "Enabled"
+  }
+}
+
+# Do not expire current objects. A group that finds no backups creates an empty cluster.
+resource "aws_s3_bucket_lifecycle_configuration" "backups" {
+  bucket     = aws_s3_bucket.backups.id
+  depends_on = [aws_s3_bucket_versioning.backups]
+
+  rule {
+    id     = "clean-up"
+    status = "Enabled"
+
+    filter {
+      prefix = "etcd/"
+    }
+
+    expiration {
+      expired_object_delete_marker = true
+    }
+
+    noncurrent_version_expiration {
+      noncurrent_days = 3
+    }
+
+    abort_incomplete_multipart_upload {
+      days_after_initiation = 1
+    }
+  }
+}
 
 resource "aws_iam_role" "etcd" {
   name = var.name
@@ -82,6 +141,27 @@ resource "aws_iam_role_policy" "hooks" {
       Effect   = "Allow"
       Action   = ["autoscaling:CompleteLifecycleAction", "autoscaling:RecordLifecycleActionHeartbeat"]
       Resource = "arn:${data.aws_partition.current.partition}:autoscaling:*:*:autoScalingGroup:*:autoScalingGroupName/${var.name}"
+      }, {
+      Effect   = "Allow"
+      Action   = "autoscaling:DescribeLifecycleHooks"
+      Resource = "*"
+    }]
+  })
+}
+
+resource "aws_iam_role_policy" "backups" {
+  name = "backups"
+  role = aws_iam_role.etcd.id
+  policy = jsonencode({
+    Version = "2012-10-17"
+    Statement = [{
+      Effect   = "Allow"
+      Action   = "s3:ListBucket"
+      Resource = aws_s3_bucket.backups.arn
+      }, {
+      Effect   = "Allow"
+      Action   = ["s3:PutObject", "s3:GetObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
+      Resource = "${aws_s3_bucket.backups.arn}/etcd/*"
     }]
   })
 }
@@ -96,7 +176,7 @@ resource "aws_launch_template" "etcd" {
   image_id               = var.image_id
   instance_type          = var.instance_type
   vpc_security_group_ids = var.security_group_ids
-  user_data              = filebase64(var.user_data)
+  user_data              = base64encode(local.user_data)
   update_default_version = true
 
   iam_instance_profile {
@@ -115,8 +195,8 @@ resource "aws_autoscaling_group" "etcd" {
   max_size            = var.size + 2
   desired_capacity    = var.size
 
-  # Instances that are terminated with the group may use their role until they have gone.
-  depends_on = [aws_iam_role_policy.etcd_aws_cluster, aws_iam_role_policy.hooks]
+  # When the group is destroyed, its instances need these policies to take the final backup and complete the hook.
+  depends_on = [aws_iam_role_policy.etcd_aws_cluster, aws_iam_role_policy.hooks, aws_iam_role_policy.backups]
 
   launch_template {
     id      = aws_launch_template.etcd.id
@@ -132,7 +212,7 @@ resource "aws_autoscaling_group" "etcd" {
   }
   wait_for_capacity_timeout = "30m"
 
-  # Longer than one try of etcd-leave: each prolongs it. When it is over, the instance goes, and the next joiner removes its member.
+  # etcd-watch extends this timeout with heartbeats. If it expires, the instance is terminated and another node removes its member.
   initial_lifecycle_hook {
     name                 = "leave"
     lifecycle_transition = "autoscaling:EC2_INSTANCE_TERMINATING"
@@ -140,12 +220,12 @@ resource "aws_autoscaling_group" "etcd" {
     default_result       = "CONTINUE"
   }
 
-  # One at a time: a new member has to be in before the next old one leaves.
+  # Instances are replaced one at a time. The maximum percentage allows no more than one extra instance at any size.
   instance_refresh {
     strategy = "Rolling"
     preferences {
       min_healthy_percentage = 100
-      max_healthy_percentage = 135
+      max_healthy_percentage = 100 + floor(100 / var.size)
       instance_warmup        = 300
     }
   }
@@ -154,4 +234,9 @@ resource "aws_autoscaling_group" "etcd" {
 output "group" {
   description = "For etcd-aws-cluster --client --asg NAME."
   value       = aws_autoscaling_group.etcd.name
+}
+
+output "backup_url" {
+  description = "For etcd-aws-cluster --list-backups --backup-url URL."
+  value       = local.backup_url
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.bertramlabs.plugins.hcl4j.HCLParser;
-import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -13,15 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** {@code examples/terraform} and {@code examples/cloudformation}: a group that founds, joins and leaves an etcd cluster. */
 class FleetRecipesTest {
@@ -39,16 +39,6 @@ class FleetRecipesTest {
             print({o["OutputKey"]: o["OutputValue"] for o in stack.describe_stacks()["Stacks"][0]["Outputs"]}["Group"])
             """;
 
-    private static final String TARGET_STATE = "/latest/meta-data/autoscaling/target-lifecycle-state";
-    private static final String IS_ACTIVE = "systemctl is-active --quiet etcd-in-group";
-    private static final String LEAVE = "systemctl start etcd-leave";
-    private static final String OF_INSTANCE = " --auto-scaling-group-name name-of-the-group --instance-id i-1";
-    private static final String HEARTBEAT =
-            "aws autoscaling record-lifecycle-action-heartbeat --lifecycle-hook-name leave" + OF_INSTANCE;
-    private static final String COMPLETE =
-            "aws autoscaling complete-lifecycle-action --lifecycle-action-result CONTINUE"
-                    + " --lifecycle-hook-name leave" + OF_INSTANCE;
-
     @TempDir
     private Path folder;
 
@@ -65,6 +55,10 @@ class FleetRecipesTest {
         Map<?, ?> resources = (Map<?, ?>) parsed.get("resource");
         assertThat(resources.keySet().stream().map(String::valueOf).collect(Collectors.toSet()))
                 .isEqualTo(Set.of(
+                        "aws_s3_bucket",
+                        "aws_s3_bucket_public_access_block",
+                        "aws_s3_bucket_versioning",
+                        "aws_s3_bucket_lifecycle_configuration",
                         "aws_iam_role",
                         "aws_iam_role_policy",
                         "aws_iam_instance_profile",
@@ -103,8 +97,6 @@ class FleetRecipesTest {
 
     @Test
     void stackMakesAGroupWithTheHookAndTheUserData() throws Exception {
-        String inlined = Files.readString(STACK).replaceFirst("(?s).*Fn::Base64: \\|\n(.*?)\n  Group:.*", "$1");
-        assertThat(inlined.replaceAll("(?m)^ {12}", "") + "\n").isEqualTo(cloudConfig());
         try (Moto moto = Moto.start()) {
             String subnet = moto.ec2.describeSubnets().subnets().get(0).subnetId();
             String security =
@@ -122,6 +114,11 @@ class FleetRecipesTest {
 
             String group = run.out().strip();
             assertThat(moto.group(group)).hasSize(3);
+            String bucket = moto.client(S3Client.builder())
+                    .listBuckets()
+                    .buckets()
+                    .get(0)
+                    .name();
             String template = moto.scaling
                     .describeAutoScalingGroups(r -> r.autoScalingGroupNames(group))
                     .autoScalingGroups()
@@ -135,7 +132,8 @@ class FleetRecipesTest {
                     .launchTemplateData()
                     .userData();
             assertThat(new String(Base64.getDecoder().decode(userData), StandardCharsets.UTF_8))
-                    .isEqualTo(cloudConfig());
+                    .isEqualTo(withBackups("s3://" + bucket + "/etcd"))
+                    .contains("\n      ROLLCALL_BACKUP_URL=s3://" + bucket, "\n      ROLLCALL_START_OPTIONS=");
             // moto makes no hooks of a stack.
             assertThat(Files.readString(STACK))
                     .contains(
@@ -148,113 +146,40 @@ class FleetRecipesTest {
         }
     }
 
-    @Test
-    void launchIsHeldUntilEtcdHasStarted() throws Exception {
-        String join = COMPLETE.replace("name leave", "name join");
-        stubs(2, 3);
-        try (MetadataServer metadata = MetadataServer.of("i-1", "10.0.0.1")) {
-            metadata.with(TARGET_STATE, "InService");
-            Run run = running(script(), metadata);
-            // From the third time on an etcd is active, but not one that etcd-aws-cluster has prepared.
-            Awaitility.await().ignoreExceptions().until(() -> Collections.frequency(log(), IS_ACTIVE) > 4);
-            assertThat(log()).containsOnly(IS_ACTIVE);
-            Files.createFile(folder.resolve("cluster"));
-            Awaitility.await().until(() -> log().indexOf(join) > 0 && log().indexOf(join) < log().size() - 1);
-            assertThat(run.isAlive()).isTrue();
-            run.close();
-        }
+    @ParameterizedTest
+    @CsvSource({"3.3.25, 1", "3.4.23, 0", "3.10.0, 0"})
+    void userDataStopsAtAnEtcdThatIsTooOld(String version, int exit) throws Exception {
+        stub("etcd", "echo 'etcd Version: " + version + "'");
+        String check = cloudConfig().replaceFirst("(?s).*\n(    set -e\n.*?)    bundle=.*", "$1");
 
-        assertThat(log().subList(log().indexOf(join), log().size())).containsExactly(join, IS_ACTIVE);
-    }
-
-    @Test
-    void memberLeavesBeforeTheHookIsCompleted() throws Exception {
-        assertThat(terminated(script(), 0, 3)).containsExactly(LEAVE, COMPLETE);
-    }
-
-    @Test
-    void terminationWaitsWhileTheRestWouldBeNoQuorum() throws Exception {
-        assertThat(terminated(script(), 2, 3)).containsExactly(LEAVE, HEARTBEAT, LEAVE, HEARTBEAT, LEAVE, COMPLETE);
-    }
-
-    @Test
-    void terminationWaitsForAnHourAndNotWithoutNeed() throws Exception {
-        String impatient = script().replace("+ 3600", "+ 0");
-        assertThat(impatient).isNotEqualTo(script());
-
-        assertThat(terminated(impatient, 99, 3)).containsExactly(LEAVE, COMPLETE);
-        assertThat(terminated(script(), 99, 0)).as("the group is deleted").containsExactly(LEAVE, COMPLETE);
-        assertThat(terminated(script().replace("/member", "/none"), 99, 3))
-                .as("there is no data")
-                .containsExactly(LEAVE, COMPLETE);
-    }
-
-    @Test
-    void etcdIsInstalledWhereAwscliIsNoPackage() throws Exception {
-        stub("apt-get", "case \"$*\" in *awscli*) exit 100 ;; esac");
-        stub("snap", "");
-        String installs = cloudConfig()
-                .lines()
-                .filter(line -> line.startsWith("  - apt-get "))
-                .map(line -> line.substring(4))
-                .collect(Collectors.joining("\n"));
-
-        Run run = ToolRunner.command("sh", "-c", installs)
+        Run run = ToolRunner.command("sh", "-c", check)
                 .env("PATH", folder + ":/usr/bin:/bin")
                 .run();
 
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(Files.readAllLines(folder.resolve("log")))
-                .containsExactly(
-                        "apt-get install -y etcd-server etcd-client curl",
-                        "apt-get install -y awscli",
-                        "snap install aws-cli --classic");
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.err().contains("needs etcd 3.4 or later")).isEqualTo(exit != 0);
     }
 
-    private String script() throws Exception {
-        return cloudConfig()
-                .replaceFirst("(?s).*path: /usr/local/sbin/lifecycle-hooks.*?content: \\|\n(.*?)\n  - path:.*", "$1")
-                .replaceAll("(?m)^ {6}", "")
-                .replace("sleep 5", "sleep 0.1")
-                .replace("/run/etcd", folder.toString())
-                .replace("/var/lib/etcd", folder.toString());
-    }
+    @Test
+    void bothRecipesGrantEveryActionOfTheIamExamples() throws Exception {
+        String terraform = Files.readString(EXAMPLES.resolve("terraform/main.tf"))
+                + Files.readString(EXAMPLES.resolve("iam/etcd-aws-cluster.json"));
+        for (String policy : List.of("etcd-aws-cluster", "etcd-backups", "lifecycle-hooks")) {
+            List<String> actions = Pattern.compile("\"((?:s3|ec2|autoscaling):\\w+)\"")
+                    .matcher(Files.readString(EXAMPLES.resolve("iam/" + policy + ".json")))
+                    .results()
+                    .map(found -> found.group(1))
+                    .toList();
 
-    /** What the script does on an instance that is terminated. @param failures how often the member cannot leave */
-    private List<String> terminated(String script, int failures, int groupSize) throws Exception {
-        stubs(failures, groupSize);
-        try (MetadataServer metadata = MetadataServer.of("i-1", "10.0.0.1")) {
-            metadata.with(TARGET_STATE, "Terminated");
-            Run run = running(script, metadata);
-            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(actions).isNotEmpty();
+            assertThat(terraform).contains(actions);
+            assertThat(Files.readString(STACK)).contains(actions);
         }
-        return log();
     }
 
-    private Run running(String script, MetadataServer metadata) {
-        return ToolRunner.command("sh", "-c", script)
-                .env("PATH", folder + ":/usr/bin:/bin")
-                .on(metadata)
-                .start();
-    }
-
-    /** Of an instance with data that is launched once a hook is completed. @param failures how often each verb of systemctl fails */
-    private void stubs(int failures, int groupSize) throws Exception {
-        Files.createDirectories(folder.resolve("member"));
-        Path log = folder.resolve("log");
-        Files.deleteIfExists(log);
-        stub("systemctl", "[ $(grep -c \"systemctl $1\" " + log + ") -gt " + failures + " ]");
-        stub(
-                "aws",
-                "case \"$*\" in *DesiredCapacity*) echo " + groupSize + " ;;"
-                        + " *LifecycleState*) grep -q complete- " + log + " && echo InService || echo Pending:Wait ;;"
-                        + " *) echo name-of-the-group ;; esac");
-    }
-
-    private List<String> log() throws Exception {
-        return Files.readAllLines(folder.resolve("log")).stream()
-                .filter(line -> !line.contains(" describe-"))
-                .toList();
+    /** Returns the user data with the changes that the Terraform example makes to it. */
+    private static String withBackups(String url) throws Exception {
+        return cloudConfig().replace("#ROLLCALL_", "ROLLCALL_").replace("s3://BUCKET/PREFIX", url);
     }
 
     /** A command that logs how it is called. */

@@ -8,6 +8,7 @@ import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.upkeep.DefragRules.Plan;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
@@ -121,7 +122,12 @@ final class Defragmenter {
     }
 
     private EtcdMaintenance connect(EtcdMember member) {
-        return new EtcdMaintenance(etcd, URI.create(member.clientUrls().get(0)), LocalMember.TIMEOUT);
+        URI url = member.clientUrls().stream()
+                .map(URI::create)
+                .filter(candidate -> candidate.getScheme().startsWith("http") && candidate.getHost() != null)
+                .findFirst()
+                .orElseThrow(() -> new RollcallException(ExitCode.CONFIG, member.label() + " has no HTTP client URL"));
+        return new EtcdMaintenance(etcd, url, LocalMember.TIMEOUT);
     }
 
     private static EtcdMember find(Report report, Serving cluster) {

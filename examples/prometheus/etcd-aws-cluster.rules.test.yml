@@ -1,0 +1,80 @@
+rule_files:
+  - etcd-aws-cluster.rules.yml
+evaluation_interval: 1m
+tests:
+  - name: one node with a recent backup is enough
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_backup_age_seconds{job="rollcall",instance="a"}', values: '600x10 1900+60x10'}
+      - {series: 'rollcall_etcd_backup_age_seconds{job="rollcall",instance="b"}', values: '5000+60x21'}
+      - {series: 'rollcall_etcd_backup_interval_seconds{job="rollcall",instance="a"}', values: '900x21'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: RollcallEtcdBackupTooOld, exp_alerts: []}
+      - eval_time: 17m
+        alertname: RollcallEtcdBackupTooOld
+        exp_alerts: &too-old
+          - exp_labels: {severity: page, job: rollcall}
+            exp_annotations:
+              summary: "The etcd cluster has no recent backup"
+              runbook: "Run journalctl -u etcd-watch on the coordinator, or open its status page, to see why backups fail."
+  - name: a cluster without any backup
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_backup_age_seconds{job="rollcall",instance="a"}', values: 'Inf Inf Inf Inf Inf Inf Inf'}
+      - {series: 'rollcall_etcd_backup_age_seconds{job="rollcall",instance="b"}', values: 'NaN NaN NaN NaN NaN NaN NaN'}
+      - {series: 'rollcall_etcd_backup_interval_seconds{job="rollcall",instance="a"}', values: '900x6'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: RollcallEtcdBackupTooOld, exp_alerts: *too-old}
+  - name: a store that no node can list
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_backup_age_seconds{job="rollcall",instance="a"}', values: 'NaN NaN NaN NaN NaN NaN NaN'}
+      - {series: 'rollcall_etcd_backup_interval_seconds{job="rollcall",instance="a"}', values: '900x6'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: RollcallEtcdBackupTooOld, exp_alerts: *too-old}
+  - name: a member that is leaving does not alert
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_member_serving{job="rollcall",instance="a"}', values: '0x12'}
+      - {series: 'rollcall_etcd_member_serving{job="rollcall",instance="b"}', values: '0x12'}
+      - {series: 'rollcall_lifecycle_absent{job="rollcall",instance="b",reason="scale-in"}', values: '1x12'}
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: RollcallEtcdMemberNotServing
+        exp_alerts:
+          - exp_labels: {severity: page, job: rollcall, instance: a}
+            exp_annotations:
+              summary: "The etcd member on a is down or has no quorum"
+              runbook: "Run journalctl -u etcd-in-group on the instance. Do not terminate an instance that has the only copy of the data."
+  - name: coordinator, alarm and task
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_coordinator{job="rollcall",instance="a"}', values: '1x10 0x20'}
+      - {series: 'rollcall_etcd_coordinator{job="rollcall",instance="b"}', values: '0x31'}
+      - {series: 'rollcall_etcd_alarms{job="rollcall",instance="a"}', values: '0x10 1x20'}
+      - {series: 'rollcall_etcd_task_failing{job="rollcall",instance="a",task="prune"}', values: '0x10 1x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: RollcallEtcdNoCoordinator, exp_alerts: []}
+      - {eval_time: 10m, alertname: RollcallEtcdAlarm, exp_alerts: []}
+      - {eval_time: 20m, alertname: RollcallEtcdTaskFailing, exp_alerts: []}
+      - eval_time: 17m
+        alertname: RollcallEtcdNoCoordinator
+        exp_alerts:
+          - exp_labels: {severity: page, job: rollcall}
+            exp_annotations:
+              summary: "No node takes etcd backups or removes dead members"
+              runbook: "Check that etcd has a quorum and that etcd-watch is running on every node."
+      - eval_time: 13m
+        alertname: RollcallEtcdAlarm
+        exp_alerts:
+          - exp_labels: {severity: page, job: rollcall}
+            exp_annotations:
+              summary: "etcd has raised an alarm and rejects writes"
+              runbook: "Run etcdctl alarm list. For NOSPACE, compact and defragment, then run etcdctl alarm disarm."
+      - eval_time: 27m
+        alertname: RollcallEtcdTaskFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rollcall, task: prune}
+            exp_annotations:
+              summary: "The etcd upkeep task prune keeps failing"
+              runbook: "The status page of etcd-watch shows the last error."

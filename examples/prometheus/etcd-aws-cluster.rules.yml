@@ -1,0 +1,43 @@
+# Alerts for etcd-aws-cluster --watch. They assume that the Prometheus job is called "rollcall" and scrapes one etcd cluster.
+# For several clusters, add a label for the cluster to the targets and to each "by" clause.
+groups:
+  - name: rollcall-etcd
+    rules:
+      - alert: RollcallEtcdBackupTooOld
+        # Every node reports the age, and one recent report is enough. This also fires if no node can list the store.
+        expr: >-
+          max by (job) (rollcall_etcd_backup_interval_seconds)
+          unless on (job) (rollcall_etcd_backup_age_seconds <= 2 * rollcall_etcd_backup_interval_seconds + 60)
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The etcd cluster has no recent backup"
+          runbook: "Run journalctl -u etcd-watch on the coordinator, or open its status page, to see why backups fail."
+      - alert: RollcallEtcdMemberNotServing
+        expr: rollcall_etcd_member_serving == 0 unless on (instance) rollcall_lifecycle_absent == 1
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "The etcd member on {{ $labels.instance }} is down or has no quorum"
+          runbook: "Run journalctl -u etcd-in-group on the instance. Do not terminate an instance that has the only copy of the data."
+      - alert: RollcallEtcdNoCoordinator
+        expr: sum by (job) (rollcall_etcd_coordinator) == 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "No node takes etcd backups or removes dead members"
+          runbook: "Check that etcd has a quorum and that etcd-watch is running on every node."
+      - alert: RollcallEtcdAlarm
+        expr: max by (job) (rollcall_etcd_alarms > 0)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "etcd has raised an alarm and rejects writes"
+          runbook: "Run etcdctl alarm list. For NOSPACE, compact and defragment, then run etcdctl alarm disarm."
+      - alert: RollcallEtcdTaskFailing
+        expr: max by (job, task) (rollcall_etcd_task_failing) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The etcd upkeep task {{ $labels.task }} keeps failing"
+          runbook: "The status page of etcd-watch shows the last error."
