@@ -16,6 +16,7 @@
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
 //DEPS io.github.rollcall:rollcall:0.3.0
+//DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:elasticloadbalancing
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:route53
@@ -29,6 +30,8 @@
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lbmanager.*;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.*;
 import io.github.rollcall.tool.ExitCode;
@@ -37,12 +40,12 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
 
 @Command(
         name = "lbmanager",
-        header = "Keeps the members of every load balancer as keys in etcd name them.",
-        customSynopsis = "lbmanager [run|plan|status|announce KEY|purge] [OPTIONS]",
+        header = "Synchronizes the members of load balancers and DNS names with keys in etcd.",
+        customSynopsis = "lbmanager [COMMAND] [OPTIONS]",
         description = {
-            "%nA key TYPE/REGION/NAME/CLASS/MEMBER below the configuration's path puts MEMBER into a load balancer, and"
-                    + " removing the key takes it out again.",
-            "Without a command it is run. 'lbmanager COMMAND --help' shows a command's options."
+            "%nThe key /lbManager/TYPE/REGION/NAME/CLASS/MEMBER registers MEMBER with a load balancer. Deleting the"
+                    + " key deregisters it.",
+            "The default command is run. 'lbmanager COMMAND --help' shows the options of a command."
         },
         subcommands = {
             LbManager.Run.class,
@@ -50,6 +53,17 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             LbManager.Status.class,
             LbManager.Announce.class,
             LbManager.Purge.class
+        },
+        exitCodeList = {
+            "0:success, or a daemon was stopped by a signal",
+            "2:plan found something to change",
+            "64:invalid option or argument",
+            "65:a key is malformed",
+            "69:AWS, etcd or the --from URL is unreachable",
+            "70:internal error",
+            "75:AWS throttled or refused a member, removals are held back, or purge was cancelled",
+            "77:access was denied by AWS or etcd",
+            "78:a load balancer is missing or full, or the configuration is invalid"
         },
         footer = "  lbmanager --ha --policy owned")
 class LbManager extends Tool {
@@ -63,7 +77,10 @@ class LbManager extends Tool {
         throw usage("expected a command");
     }
 
-    @Command(name = "run", header = "Keeps the members as the keys name them until SIGTERM; the default.")
+    @Command(
+            name = "run",
+            header = "Watches the keys and updates the load balancers until it is stopped.",
+            footer = "  lbmanager run --ha --min-members 1 --switch-timeout 10m")
     static class Run extends Subcommand {
         @Mixin
         private ManagerOptions.Running how;
@@ -74,17 +91,18 @@ class LbManager extends Tool {
         @Mixin
         private MonitoringOptions monitoring;
 
-        @Option(names = "--once", description = "Do what is to be done now, and exit.")
+        @Option(names = "--once", description = "Update every load balancer once, and exit.")
         private boolean once;
 
-        @Option(names = "--dry-run", description = "Print what would be done, change nothing, and exit.")
+        @Option(names = "--dry-run", description = "Print the changes without making them, and exit.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
-            check(!once || !how.ha(), "--once does not go with --ha: a copy that ends stands for no election");
+            check(!once || !how.ha(), "--once cannot be used with --ha");
+            how.rules();
             if (dryRun) {
-                int code = plan(how.rules(), balancers);
+                int code = survey(balancers).printPlan(how.changes(), System.out);
                 return code == Survey.SOMETHING ? ExitCode.OK : code;
             }
             try (EtcdConnection etcd = keys.connect()) {
@@ -94,7 +112,10 @@ class LbManager extends Tool {
         }
     }
 
-    @Command(name = "plan", header = "Prints what would change; exits with 2 when something would.")
+    @Command(
+            name = "plan",
+            header = "Prints the changes that run would make. Exits with 2 if there are any.",
+            footer = "  lbmanager plan --max-removals 20%%")
     static class Plan extends Subcommand {
         @Mixin
         private ManagerOptions.Changes changes;
@@ -102,35 +123,55 @@ class LbManager extends Tool {
         @Mixin
         private ManagerOptions.LoadBalancers balancers;
 
-        @Option(names = "--dry-run", hidden = true, description = "Accepted, as by 0.1.0: nothing is changed anyway.")
+        @Option(names = "--dry-run", hidden = true, description = "Has no effect.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
-            return plan(changes.rules(), balancers);
+            changes.rules();
+            return survey(balancers).printPlan(changes, System.out);
         }
     }
 
-    @Command(name = "status", header = "Prints a table of who is to be where, who is, and their health.")
+    @Command(
+            name = "status",
+            header = "Prints the desired and the registered members, and their health.",
+            footer = "  lbmanager status --from http://127.0.0.1:9102")
     static class Status extends Subcommand {
         @Mixin
         private ManagerOptions.LoadBalancers balancers;
 
-        @Option(names = "--json", description = "Print JSON.")
+        @Option(names = "--json", description = "Print JSON instead of a table.")
         private boolean json;
 
-        @Option(names = "--dry-run", hidden = true, description = "Accepted, as by 0.1.0: nothing is changed anyway.")
+        @Option(
+                names = "--from",
+                paramLabel = "URL",
+                description = "Read the status of a running lbmanager from its --http address, not from AWS and etcd.")
+        private String from;
+
+        @Option(names = "--dry-run", hidden = true, description = "Has no effect.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
-            return survey(balancers).status(System.out, json);
+            if (from == null) {
+                return survey(balancers).status(System.out, json);
+            }
+            RemoteStatus status = RemoteStatus.read(from);
+            System.out.print(json ? status.json() : status.text());
+            return ExitCode.OK;
         }
     }
 
-    @Command(name = "announce", header = "Puts KEY under a lease and keeps it there until SIGTERM.")
+    @Command(
+            name = "announce",
+            header = "Keeps KEY in etcd under a lease until it is stopped.",
+            footer = "  lbmanager announce alb/us-east-1/api/multiple --linger 30s --leave-on spot,scale-in")
     static class Announce extends Subcommand {
-        @Parameters(paramLabel = "KEY", description = "TYPE/REGION/NAME/CLASS[/MEMBER] (MEMBER: this instance).")
+        @Parameters(
+                paramLabel = "KEY",
+                description = "TYPE/REGION/NAME/CLASS[/MEMBER]. The default MEMBER is this instance.")
         private String key;
 
         @Mixin
@@ -142,41 +183,60 @@ class LbManager extends Tool {
         @Mixin
         private ManagerOptions.Waits waits;
 
-        @Option(names = "--dry-run", description = "Print what would be put, and exit.")
+        @Mixin
+        private LeaveOptions leave;
+
+        @Mixin
+        private HookOptions hooks;
+
+        @Option(names = "--dry-run", description = "Print the key, check the lifecycle hooks, and exit.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
             String whole = whole();
+            Announcer announcer = new Announcer(whole, balancers, leave, hooks, stopOnSignals());
             if (dryRun) {
+                announcer.checkHooks();
                 System.out.println("would put " + keys.path() + "/" + whole);
                 return ExitCode.OK;
             }
             try (EtcdConnection etcd = keys.connect()) {
-                return new Announcer(whole, balancers.apis(), stopOnSignals())
-                        .run(etcd, keys.path(), waits, monitoring.monitoring());
+                return announcer.run(etcd, keys.path(), waits, monitoring.monitoring());
             }
         }
 
         private String whole() {
             try {
-                return Announcer.withMember(key, balancers::instance);
+                return Announcer.withMember(keys.relative(key.strip()), balancers::instance);
             } catch (IllegalArgumentException e) {
                 throw usage("KEY is '" + key + "': " + e.getMessage());
             }
         }
     }
 
-    @Command(name = "purge", header = "Removes the configuration.")
+    @Command(
+            name = "purge",
+            header = "Deletes all keys, so that every member of every managed load balancer is deregistered.",
+            description = "%nWarning: lbmanager then empties these load balancers and deletes these DNS records,"
+                    + " immediately if it is running and otherwise at its next start. Only its --policy, --min-members"
+                    + " and --max-removals can keep members. On a terminal, purge asks for confirmation.",
+            footer = "  lbmanager purge --dry-run")
     static class Purge extends Subcommand {
-        @Option(names = "--dry-run", description = "Print what would be removed, and exit.")
+        @Option(names = "--dry-run", description = "Show the members that would be deregistered, and exit.")
         private boolean dryRun;
+
+        @Option(names = "--yes", description = "Do not ask for confirmation.")
+        private boolean yes;
 
         @Override
         public Integer call() {
             try (EtcdConnection etcd = keys.connect()) {
-                System.out.println(Survey.purge(etcd, keys.path(), dryRun));
-                return ExitCode.OK;
+                KeyPurge purge = new KeyPurge(etcd, keys.path());
+                if (dryRun) {
+                    return purge.dryRun(System.out);
+                }
+                return yes ? purge.run(System.out) : purge.confirmAndRun(System.out);
             }
         }
     }
@@ -189,10 +249,6 @@ class LbManager extends Tool {
             try (EtcdConnection etcd = keys.connect()) {
                 return new Survey(etcd, keys.path(), balancers);
             }
-        }
-
-        int plan(ChangeRules rules, ManagerOptions.LoadBalancers balancers) {
-            return survey(balancers).plan(rules, System.out);
         }
     }
 }

@@ -15,7 +15,8 @@ public record EtcdState(String cluster, long revision, Instant at) {
         boolean isReset = !cluster.equals(before.cluster) || revision < before.revision || revision > most;
         return before.equals(UNKNOWN) || !isReset
                 ? null
-                : "etcd is another one, or was restored: its cluster id was " + before.cluster + " and its revision "
-                        + before.revision + ", and they are " + cluster + " and " + revision + " now";
+                : "the etcd cluster was replaced or restored from a backup: its cluster id was " + before.cluster
+                        + " and its revision " + before.revision + ", and they are " + cluster + " and " + revision
+                        + " now";
     }
 }

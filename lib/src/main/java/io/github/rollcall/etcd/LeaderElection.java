@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * Which of several copies acts: that which has created a key in etcd under a lease that it keeps alive. All ask for the key
@@ -34,6 +35,9 @@ public final class LeaderElection {
 
     private volatile String leader = "";
     private volatile boolean over;
+    private volatile LongConsumer listener = term -> {};
+    /** Keeps the calls of the listener in the order of the changes. */
+    private final Object termLock = new Object();
 
     /**
      * @param who tells people which copy leads
@@ -44,6 +48,23 @@ public final class LeaderElection {
         this.key = key;
         this.who = who;
         this.ttl = ttl;
+    }
+
+    /**
+     * Sets the listener for changes of leadership. It receives the revision of the election when this replica becomes the leader,
+     * and 0 when it stops being the leader. It must be quick. Call this method before {@link #run}.
+     */
+    public void onChange(LongConsumer listener) {
+        this.listener = listener;
+    }
+
+    private void setTerm(long term) {
+        synchronized (termLock) {
+            if (revision != term) {
+                revision = term;
+                listener.accept(term);
+            }
+        }
     }
 
     /** Campaigns, leads, and campaigns again, until {@link #resign} or an interrupt. */
@@ -73,14 +94,14 @@ public final class LeaderElection {
             } else if (leads && !isLeaseValid()) {
                 leads = false;
                 log.warn("lost leadership");
-                revision = 0;
+                setTerm(0);
                 revoke();
                 // The others first: this one may have stepped down.
                 pause = ttl.dividedBy(3);
             }
             sleep(pause);
         }
-        revision = 0;
+        setTerm(0);
         revoke();
     }
 
@@ -105,7 +126,7 @@ public final class LeaderElection {
         long ours = revision;
         // The question takes time, in which the lease may be over.
         if (!isLeaseValid() || createRevision() != ours || !isLeaseValid()) {
-            revision = 0;
+            setTerm(0);
             throw new RollcallException(ExitCode.TEMPORARY, "lost leadership");
         }
     }
@@ -119,20 +140,20 @@ public final class LeaderElection {
 
     /** Lets another lead, if there is one, and campaigns again after it: for a leader that cannot do its work. */
     public void stepDown() {
-        revision = 0;
+        setTerm(0);
     }
 
     /** Lets another lead at once. */
     public void resign() {
         over = true;
-        revision = 0;
+        setTerm(0);
         revoke();
     }
 
     /** One attempt. */
     private void campaign() {
         // That of an election before would count with the new lease.
-        revision = 0;
+        setTerm(0);
         // Where that has failed before, the key may be our own.
         revoke();
         Optional<EtcdEntry> another = etcd.get(key);
@@ -155,7 +176,7 @@ public final class LeaderElection {
                 etcd.transaction().ifAbsent(key).put(key, us, ours.id()).commit();
         if (result.succeeded()) {
             leader = us;
-            revision = result.revision();
+            setTerm(result.revision());
         }
     }
 
@@ -163,7 +184,7 @@ public final class LeaderElection {
     private void renew() {
         Lease current = lease;
         if (current == null || createRevision() != revision) {
-            revision = 0;
+            setTerm(0);
         } else {
             current.renew();
         }

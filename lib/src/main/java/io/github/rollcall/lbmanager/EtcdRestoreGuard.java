@@ -24,8 +24,11 @@ final class EtcdRestoreGuard {
     private static final String RESET_OF = "reset of ";
 
     private static final String FILE = "etcd-revision";
-    private static final String ANOTHER = "etcd is not the one that it was, or was restored to an earlier state"
-            + " (--accept-reset): before, its cluster id was ";
+    private static final String ANOTHER =
+            "the etcd cluster was replaced or restored from a backup (--accept-reset): its cluster id was ";
+
+    /** Tells the operator how to resume removals. */
+    static final String REMEDY = "restart every replica with --accept-reset to resume";
 
     private final Log log = Log.of("lbmanager");
     private final ManagerStateStore store;
@@ -58,7 +61,7 @@ final class EtcdRestoreGuard {
     synchronized void restored(String why) {
         if (!accepted) {
             reason = why;
-            log.error(reason + ": removals are suspended; restart every copy with --accept-reset to resume");
+            log.error(reason + "; removals are suspended; " + REMEDY);
         }
     }
 
@@ -88,7 +91,7 @@ final class EtcdRestoreGuard {
             Files.setLastModifiedTime(whole, FileTime.from(now.at()));
             Files.move(whole, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            log.warn("cannot note etcd's revision", "folder", folder, "cause", e);
+            log.warn("cannot save etcd's revision", "folder", folder, "cause", e);
         }
     }
 
@@ -100,7 +103,7 @@ final class EtcdRestoreGuard {
         } catch (NoSuchFileException first) {
             log.debug("no revision noted");
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException e) {
-            log.warn("cannot read etcd's earlier revision", "folder", folder, "cause", e);
+            log.warn("cannot read the saved etcd revision", "folder", folder, "cause", e);
         }
         isCompared = true;
     }

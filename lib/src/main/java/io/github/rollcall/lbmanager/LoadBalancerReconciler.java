@@ -1,225 +1,325 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.lbmanager.MembershipKey.MemberClass;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.github.rollcall.lbmanager.LoadBalancerSnapshot.Management;
 import io.github.rollcall.lbmanager.api.BatchSplitter;
+import io.github.rollcall.lbmanager.api.Capacity;
+import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one load balancer as its keys want it. Thread-safe, but not for two at once on one load balancer.
- *
- * @param restored why removals are suspended in every load balancer, or null
+ * Moves one load balancer one step toward its keys: it observes, plans and applies. The keys are read again for every step, so a
+ * member whose key has returned is not removed. It is thread-safe, but one load balancer must not be reconciled twice at once.
  */
-record LoadBalancerReconciler(
-        ChangeRules rules,
-        ManagerStateStore store,
-        Supplier<String> restored,
-        Function<LoadBalancerId, LoadBalancerApi> apis,
-        ChangeHistory history,
-        ReconcileQueue.Scheduler scheduler) {
+@NullMarked
+final class LoadBalancerReconciler {
+    private static final Optional<Duration> CONTINUE = Optional.of(Duration.ZERO);
+    private static final Optional<Duration> DONE = Optional.empty();
+
+    private static final Duration FIRST_SWITCH_POLL = Duration.ofMillis(250);
+    private static final Duration LONGEST_SWITCH_POLL = Duration.ofSeconds(5);
+
+    private final DesiredState keys;
+    private final Planner planner;
+    private final Supplier<@Nullable String> hold;
+    private final ManagerStateStore store;
+    private final Function<LoadBalancerId, LoadBalancerApi> apis;
+    private final ChangeHistory history;
+    private final LongSupplier nanoTime;
+    private final DnsChanges dnsChanges;
+
     /**
-     * One reconciliation; blocks. @param keys who is to be in it, asked again before any leave
-     * @return when to do it again, zero for at once; empty for when something has changed
-     * @throws RollcallException when it could not be done; what is known of AWS may be wrong
+     * Creates a reconciler.
+     *
+     * @param hold returns the reason why removals are suspended in all load balancers, or null
      */
-    Optional<Duration> reconcile(LoadBalancerState state, Supplier<DesiredMembers> keys) {
-        DesiredMembers desired = keys.get();
-        MemberSnapshot actual = state.known();
-        if (actual == null || !state.isManaged && desired.isEmpty()) {
-            return Optional.empty();
+    LoadBalancerReconciler(
+            DesiredState keys,
+            Planner planner,
+            Supplier<@Nullable String> hold,
+            ManagerStateStore store,
+            Function<LoadBalancerId, LoadBalancerApi> apis,
+            ChangeHistory history,
+            LongSupplier nanoTime) {
+        this.keys = keys;
+        this.planner = planner;
+        this.hold = hold;
+        this.store = store;
+        this.apis = apis;
+        this.history = history;
+        this.nanoTime = nanoTime;
+        dnsChanges = new DnsChanges(store, nanoTime);
+    }
+
+    /**
+     * Performs one step. It blocks while it waits for AWS and etcd.
+     *
+     * @return the delay until the next step, or empty if there is nothing to do until something changes
+     * @throws RollcallException if the step failed. A change may still have been applied.
+     */
+    Optional<Duration> reconcile(LoadBalancerState state) {
+        if (state.snapshot().observation() instanceof Observation.Unread) {
+            state.readFinished(state.readStarted(), read(state));
         }
-        if (actual.problem() != null) {
-            if (state.isMissing && desired.isEmpty()) {
-                return unmanage(state, "does not exist any more");
+        DesiredMembers desired = keys.members(state.id());
+        state.reconciling(desired);
+        LoadBalancerSnapshot snapshot = state.snapshot();
+        if (!snapshot.isManaged() && desired.isEmpty()) {
+            return DONE;
+        }
+        if (!(snapshot.observation() instanceof Observation.Members actual)) {
+            return withoutMembers(state, snapshot.observation(), desired);
+        }
+        Planner.Situation situation =
+                new Planner.Situation(snapshot, actual, desired, hold.get(), nanoTime.getAsLong());
+        return planner.next(situation).accept(new Applier(state, situation));
+    }
+
+    private Observation read(LoadBalancerState state) {
+        return Observation.read(apis.apply(state.id()), state.id());
+    }
+
+    private Optional<Duration> withoutMembers(
+            LoadBalancerState state, Observation observation, DesiredMembers desired) {
+        if (observation instanceof Observation.Missing && desired.isEmpty()) {
+            return release(state, "it no longer exists");
+        }
+        Optional<RollcallException> problem = observation.problem();
+        if (problem.isPresent()) {
+            throw problem.get();
+        }
+        // A takeover has discarded the observation.
+        return CONTINUE;
+    }
+
+    private Optional<Duration> release(LoadBalancerState state, String reason) {
+        store.removeManaged(state.id());
+        state.released(reason);
+        return CONTINUE;
+    }
+
+    /** Applies one step. Each method returns the delay until the next step. */
+    private final class Applier implements Step.Handler<Optional<Duration>> {
+        private final LoadBalancerState state;
+        private final LoadBalancerId id;
+        private final LoadBalancerSnapshot before;
+        private final Observation.Members actual;
+        private final DesiredMembers desired;
+
+        Applier(LoadBalancerState state, Planner.Situation situation) {
+            this.state = state;
+            id = state.id();
+            before = situation.state();
+            actual = situation.actual();
+            desired = situation.desired();
+        }
+
+        @Override
+        public Optional<Duration> adopt() {
+            return disown(Set.of());
+        }
+
+        @Override
+        public Optional<Duration> disown(Set<Member> stillOwned) {
+            store.saveOwned(id, stillOwned);
+            state.recorded(stillOwned);
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> updateTtl() {
+            Duration ttl = planner.ttlToSet(actual, desired).orElseThrow();
+            state.changeStarted();
+            dns().updateTtl(id);
+            state.changed(new Observation.Members(actual.members(), actual.port(), Set.of(ttl)));
+            state.log().info("changed", "ttl", ttl);
+            history.add(id.toString(), "set TTL " + Durations.format(ttl), "done");
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> register(Set<Member> members) {
+            own(members);
+            Map<Member, RollcallException> refused = send(members, LoadBalancer::register);
+            recordRefusals(refused);
+            recordChange(Sets.difference(members, refused.keySet()), Set.of());
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> updateRecords(RecordSetUpdate update) {
+            own(update.add());
+            if (!update.add().isEmpty()) {
+                state.changeStarted();
+                dnsChanges.replace(dns(), id, update.add(), update.remove());
+                recordChange(update.add(), update.remove());
             }
-            throw actual.problem();
+            RollcallException full = Capacity.recordSetIsFull();
+            recordRefusals(Maps.toMap(update.overflow(), member -> full));
+            return CONTINUE;
         }
-        if (!state.isManaged) {
-            // Not before it was read: a mistaken key is to leave nothing behind.
-            store.saveOwned(state.id, Set.of());
-            state.isManaged = true;
-            state.owned = Set.of();
-        }
-        state.needsLastReading |= !desired.isEmpty();
-        if (register(state, desired, actual)
-                || !desired.members().equals(keys.get().members())) {
-            // That takes a while: who is to leave is asked of the keys as they are then.
-            return Optional.of(Duration.ZERO);
-        }
-        Set<Member> leaving = plan(state, desired, actual).deregister();
-        return leaving.isEmpty() ? settle(state, desired, actual) : deregister(state, desired, leaving, actual);
-    }
 
-    /** Registers who is missing, unless AWS has refused the same a short while ago. @return whether it has taken any */
-    private boolean register(LoadBalancerState state, DesiredMembers desired, MemberSnapshot actual) {
-        Refusals before = state.refusals;
-        Set<Member> missing = without(actual.complete(desired.members()), actual.members());
-        boolean areDue = before.areDue(missing, desired.revision(), scheduler.nanoTime());
-        Set<Member> due = areDue ? missing : Set.of();
-        // A member that has gone and comes back was added by another client.
-        Set<Member> ours = new HashSet<>(state.owned);
-        ours.retainAll(actual.members());
-        // Before it is done: what is added and not remembered would never be removed.
-        own(state, with(ours, due));
-        Map<Member, RollcallException> refused = change(state, "register", due, LoadBalancer::register);
-        if (areDue) {
-            state.refusals = before.after(refused, desired.revision(), scheduler.nanoTime());
-        }
-        before.news(refused).forEach((why, members) -> {
-            members.forEach(member -> state.log.error(why + "; retrying", "member", member));
-            history.add(state.id.toString(), "register " + ChangePlan.words(members), why);
-        });
-        own(state, without(state.owned, refused.keySet()));
-        Set<Member> taken = without(due, refused.keySet());
-        if (!taken.isEmpty()) {
-            state.assume(MemberSnapshot.of(with(actual.members(), taken), actual.port()));
-        }
-        return !taken.isEmpty();
-    }
-
-    private ChangePlan plan(LoadBalancerState state, DesiredMembers desired, MemberSnapshot actual) {
-        Set<Member> wanted = actual.complete(desired.members());
-        String hold = restored.get();
-        if (hold == null && state.refusals.leaveTooFew(wanted.size(), scheduler.nanoTime())) {
-            hold = "AWS refuses new members, and too few would be left";
-        }
-        Set<Member> taken = without(wanted, state.refusals.reasons().keySet());
-        ChangePlan plan = ChangePlan.of(taken, actual.members(), state.owned, rules, hold);
-        if (plan.holdReason() != null && !plan.holdReason().equals(state.plan.holdReason())) {
-            state.log.warn("held back: " + plan.holdReason(), "members", ChangePlan.words(plan.heldBack()));
-        }
-        state.plan = plan;
-        return plan;
-    }
-
-    private Optional<Duration> settle(LoadBalancerState state, DesiredMembers desired, MemberSnapshot actual) {
-        state.switchOver = null;
-        state.outage.recovered();
-        if (!state.refusals.reasons().isEmpty()) {
-            return Optional.of(Duration.ofNanos(Math.max(1, state.refusals.retryAt() - scheduler.nanoTime())));
-        }
-        boolean isHeldBack = !state.plan.heldBack().isEmpty();
-        if (!isHeldBack) {
-            state.lastSuccess = Instant.now();
-        }
-        // While members are held back their keys stay as well: a key by mistake may be taken back.
-        if (!desired.stale().isEmpty() && !isHeldBack && restored.get() == null) {
-            store.deleteUnchanged(desired.stale());
-        }
-        return desired.isEmpty() && !isHeldBack && !state.needsLastReading
-                ? unmanage(state, actual.members().isEmpty() ? "empty" : "no keys")
-                : Optional.empty();
-    }
-
-    private Optional<Duration> unmanage(LoadBalancerState state, String why) {
-        store.removeManaged(state.id);
-        state.isManaged = false;
-        state.log.info("no longer managed: " + why);
-        return Optional.of(Duration.ZERO);
-    }
-
-    /** With {@code --policy owned} it is remembered that lbmanager itself has added these, and no others. */
-    private void own(LoadBalancerState state, Set<Member> members) {
-        if (rules.policy() == ChangeRules.Policy.OWNED && !members.equals(state.owned)) {
-            store.saveOwned(state.id, members);
-            state.owned = Set.copyOf(members);
-        }
-    }
-
-    private Optional<Duration> deregister(
-            LoadBalancerState state, DesiredMembers desired, Set<Member> leaving, MemberSnapshot actual) {
-        if (desired.isEmpty() && !store.isManaged(state.id)) {
-            state.isManaged = false;
-            state.log.info("no longer managed: its state was deleted from etcd");
-            return Optional.empty();
-        }
-        if (desired.memberClass() == MemberClass.SINGLE && rules.switchTimeout() != null) {
-            Member member = actual.complete(desired.members().iterator().next());
-            LoadBalancer balancer = apis.apply(state.id).one(state.id, actual.members());
-            if (!isInService(member, balancer.health())) {
-                return Optional.of(awaitInService(state, member));
+        @Override
+        public Optional<Duration> switchOver(Member successor, ChangePlan plan) {
+            SwitchOver pending = before.switchOver()
+                    .filter(earlier -> earlier.member().equals(successor))
+                    .orElseGet(() -> SwitchOver.begin(successor, nanoTime.getAsLong()));
+            boolean isInService = isInService(successor, balancer().health());
+            if (isInService && apis.apply(id) instanceof DnsApi dns) {
+                pending = pending.with(dnsChanges.poll(dns, id, pending.propagation()));
+                isInService = pending.propagation() instanceof DnsChanges.Propagation.Complete;
             }
-            state.switchOver = null;
+            if (isInService) {
+                state.switchOverFinished();
+                return deregister(plan);
+            }
+            state.planned(plan);
+            state.switchOverPending(pending);
+            Duration waited = Duration.ofNanos(nanoTime.getAsLong() - pending.since());
+            Duration timeout = planner.rules().switchTimeout();
+            Duration delay = Collections.min(List.of(LONGEST_SWITCH_POLL, FIRST_SWITCH_POLL.plus(waited.dividedBy(2))));
+            if (waited.compareTo(timeout) >= 0) {
+                state.switchOverTimedOut(new RollcallException(
+                        ExitCode.TEMPORARY,
+                        successor + " is not in service after " + Durations.format(timeout)
+                                + " (--switch-timeout): the old member stays until it is"));
+                state.retryScheduled(delay);
+            }
+            return Optional.of(delay);
         }
-        Map<Member, RollcallException> refused = change(state, "deregister", leaving, LoadBalancer::deregister);
-        if (!refused.isEmpty()) {
-            throw refused.values().iterator().next();
+
+        @Override
+        public Optional<Duration> deregister(ChangePlan plan) {
+            state.planned(plan);
+            if (desired.isEmpty() && !store.isManaged(id)) {
+                state.released("its record was deleted from etcd");
+                return DONE;
+            }
+            Map<Member, RollcallException> refused = send(plan.deregister(), LoadBalancer::deregister);
+            recordChange(Set.of(), Sets.difference(plan.deregister(), refused.keySet()));
+            if (!refused.isEmpty()) {
+                throw refused.values().iterator().next();
+            }
+            state.roomFreed(nanoTime.getAsLong());
+            return CONTINUE;
         }
-        state.refusals = state.refusals.afterDeparture(scheduler.nanoTime());
-        state.assume(MemberSnapshot.of(without(actual.members(), leaving), actual.port()));
-        return Optional.of(Duration.ZERO);
+
+        @Override
+        public Optional<Duration> settle(ChangePlan plan) {
+            state.planned(plan);
+            state.settled(desired);
+            if (!before.refusals().reasons().isEmpty()) {
+                Duration delay = Duration.ofNanos(Math.max(1, before.refusals().retryAt() - nanoTime.getAsLong()));
+                state.retryScheduled(delay);
+                return Optional.of(delay);
+            }
+            if (desired.isEmpty() && before.management() != Management.CONFIRMED_WITHOUT_KEYS) {
+                return confirmWithoutKeys();
+            }
+            // Superseded keys stay while members are held back, so that deleting a mistaken key restores the previous
+            // state.
+            if (!plan.heldBack().isEmpty()) {
+                return DONE;
+            }
+            if (desired.isEmpty()) {
+                return release(state, actual.members().isEmpty() ? "empty" : "no keys");
+            }
+            if (hold.get() == null) {
+                store.deleteUnchanged(desired.stale());
+            }
+            return DONE;
+        }
+
+        /** Reads once more, so that a member that was added manually since the last read is removed with the last key. */
+        private Optional<Duration> confirmWithoutKeys() {
+            LoadBalancerState.Ticket ticket = state.readStarted();
+            Observation result = read(state);
+            // If a key has returned, the result is discarded. AWS may still list a member that was just deregistered.
+            if (!keys.hasKeys(id)) {
+                state.confirmedWithoutKeys(ticket, result);
+            }
+            return CONTINUE;
+        }
+
+        /** Ownership is recorded before the registration. Otherwise a crash could leave a member that is never removed. */
+        private void own(Set<Member> members) {
+            if (planner.rules().policy() == ChangeRules.Policy.OWNED
+                    && !before.owned().containsAll(members)) {
+                Set<Member> owned = Sets.union(before.owned(), members);
+                store.saveOwned(id, owned);
+                state.recorded(owned);
+            }
+        }
+
+        /** Sends a change in batches, and returns the members that AWS refuses. */
+        private Map<Member, RollcallException> send(Set<Member> members, BiConsumer<LoadBalancer, List<Member>> call) {
+            if (members.isEmpty()) {
+                return Map.of();
+            }
+            LoadBalancer balancer = balancer();
+            state.changeStarted();
+            return BatchSplitter.send(members, batch -> call.accept(balancer, batch));
+        }
+
+        private void recordRefusals(Map<Member, RollcallException> refused) {
+            state.registrationTried(refused, desired.revision(), nanoTime.getAsLong());
+            before.refusals().news(refused).forEach((reason, members) -> {
+                members.forEach(member -> state.log().error(reason + "; retrying", "member", member));
+                history.add(id.toString(), "register " + ChangePlan.words(members), reason);
+            });
+        }
+
+        private void recordChange(Set<Member> registered, Set<Member> deregistered) {
+            if (registered.isEmpty() && deregistered.isEmpty()) {
+                return;
+            }
+            state.changed(actual.after(registered, deregistered));
+            report("register", registered);
+            report("deregister", deregistered);
+        }
+
+        private void report(String verb, Set<Member> members) {
+            if (!members.isEmpty()) {
+                String names = ChangePlan.words(members);
+                state.log().info("changed", verb + "ed", names);
+                history.add(id.toString(), verb + " " + names, "done");
+            }
+        }
+
+        private LoadBalancer balancer() {
+            return apis.apply(id).one(id, actual.members());
+        }
+
+        private DnsApi dns() {
+            return (DnsApi) apis.apply(id);
+        }
     }
 
-    /** The new member of class single is not in service yet. @return when to poll again: ever more rarely, up to 5 s */
-    private Duration awaitInService(LoadBalancerState state, Member member) {
-        LoadBalancerState.Wait wait = state.switchOver;
-        if (wait == null || !wait.member().equals(member)) {
-            wait = new LoadBalancerState.Wait(member, scheduler.nanoTime());
-            state.switchOver = wait;
-        }
-        Duration waited = Duration.ofNanos(scheduler.nanoTime() - wait.since());
-        if (waited.compareTo(rules.switchTimeout()) >= 0) {
-            String late = member + " is not in service after " + Durations.format(rules.switchTimeout())
-                    + " (--switch-timeout): the old member stays until it is";
-            state.outage.failed(new RollcallException(ExitCode.TEMPORARY, late), null);
-        }
-        return Duration.ofMillis(Math.min(5_000, 250 + waited.toMillis() / 2));
-    }
-
-    /** Where no member gets traffic, as in a target group without a listener, the new one is as good as in service. */
+    /** A member counts as in service if no member gets traffic, as in a target group without a listener. */
     private static boolean isInService(Member member, List<MemberHealth> all) {
         boolean isUnused = all.stream().allMatch(h -> h.state() == MemberHealth.State.UNUSED);
         return all.stream()
                 .anyMatch(h -> h.member().equals(member) && (isUnused || h.state() == MemberHealth.State.IN_SERVICE));
-    }
-
-    /** @param what {@code register} or {@code deregister} @return the members that AWS refuses, and why */
-    private Map<Member, RollcallException> change(
-            LoadBalancerState state, String what, Set<Member> members, BiConsumer<LoadBalancer, List<Member>> call) {
-        if (members.isEmpty()) {
-            return Map.of();
-        }
-        LoadBalancer balancer = apis.apply(state.id).one(state.id, members);
-        state.changes.incrementAndGet();
-        Map<Member, RollcallException> refused = BatchSplitter.send(members, batch -> call.accept(balancer, batch));
-        state.failures.addAndGet(refused.size());
-        String done = ChangePlan.words(without(members, refused.keySet()));
-        if (done != null) {
-            state.outage.recovered();
-            state.lastSuccess = Instant.now();
-            state.log.info("changed", what + "ed", done);
-            history.add(state.id.toString(), what + " " + done, "done");
-        }
-        return refused;
-    }
-
-    private static Set<Member> without(Set<Member> members, Set<Member> others) {
-        return members.stream().filter(m -> !others.contains(m)).collect(Collectors.toSet());
-    }
-
-    private static Set<Member> with(Set<Member> members, Set<Member> others) {
-        Set<Member> all = new HashSet<>(members);
-        all.addAll(others);
-        return all;
     }
 }

@@ -1,142 +1,238 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.lbmanager.api.LoadBalancerApi;
+import io.github.rollcall.lbmanager.LoadBalancerSnapshot.Management;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
-/** What is remembered of one load balancer. Its reconciliations never overlap: only what others write too is locked. */
+/**
+ * Owns the state of one load balancer. The state changes only through the transitions of this class, and it is read through
+ * {@link #snapshot()}. No method makes a request. It is thread-safe.
+ */
+@NullMarked
 final class LoadBalancerState {
-    /** A new member of class {@code single} that is not in service yet. @param since as {@link System#nanoTime()} */
-    record Wait(Member member, long since) {}
+    /** Orders reads and changes. The result of a read is discarded if something newer has become known since it began. */
+    record Ticket(long number) {}
 
-    final LoadBalancerId id;
-    final Log log;
-    final OutageLog outage;
-    final AtomicLong changes = new AtomicLong();
-    final AtomicLong failures = new AtomicLong();
-    /** Whether etcd remembers that it is managed. */
-    volatile boolean isManaged;
-    /** Those that lbmanager itself has added; kept with {@code --policy owned} only. */
-    volatile Set<Member> owned = Set.of();
+    private final LoadBalancerId id;
+    private final InstantSource clock;
+    private final Log log;
+    private final OutageLog outage;
 
-    volatile ChangePlan plan = ChangePlan.NOTHING;
-    /** When it was last as it is to be, or changed. */
-    volatile Instant lastSuccess = Instant.EPOCH;
-    /** When it is reconciled again after a failure, or null. */
-    volatile Instant retryAt;
+    private Observation observation = new Observation.Unread();
+    private long lastTicket;
+    private long observedAt;
+    private Management management = Management.UNMANAGED;
+    private Set<Member> owned = Set.of();
+    private ChangePlan plan = ChangePlan.NOTHING;
+    private Refusals refusals = Refusals.NONE;
+    private Optional<SwitchOver> switchOver = Optional.empty();
+    private Instant lastSuccess = Instant.EPOCH;
+    private Optional<Instant> retryAt = Optional.empty();
+    private long changes;
+    private long failures;
+    /** The last reconciliation left nothing to do, and the observation has not changed since. */
+    private boolean isInSync;
 
-    volatile Refusals refusals = Refusals.NONE;
-    /** Its members', as last read for people; none where it could not be read, or nobody has looked. */
-    volatile Map<Member, MemberHealth> health = Map.of();
-
-    volatile Instant healthAsOf = Instant.EPOCH;
-    volatile Wait switchOver;
-    /** Whether AWS has no such load balancer; then what is known has a problem that says so. */
-    volatile boolean isMissing;
-    /** Whether it has to be read once more before it is let go: any reading so far may have begun while it had keys. */
-    volatile boolean needsLastReading = true;
-
-    private MemberSnapshot known;
-    /** When that was changed by us, or began to be read, as {@link System#nanoTime()}: a reading that began before is older. */
-    private long asOf = System.nanoTime();
-
-    LoadBalancerState(LoadBalancerId id) {
+    LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
+        this.clock = clock;
         log = Log.of(id.toString());
         outage = new OutageLog(log);
     }
 
-    /** What AWS was last known to have, which may be that it could not be read; or null when it has to be read. */
-    synchronized MemberSnapshot known() {
-        return known;
+    LoadBalancerId id() {
+        return id;
     }
 
-    /** What AWS was last known to have, or null when that is not known or could not be read. */
-    MemberSnapshot readable() {
-        MemberSnapshot now = known();
-        return now == null || now.problem() != null ? null : now;
+    Log log() {
+        return log;
     }
 
-    /** Reads {@link #health}. Blocks. @throws RollcallException as AWS says */
-    void readHealth(LoadBalancerApi api) {
-        healthAsOf = Instant.now();
-        MemberSnapshot actual = readable();
-        health = actual == null
-                ? Map.of()
-                : api.one(id, actual.members()).health().stream()
-                        .collect(Collectors.toMap(MemberHealth::member, now -> now, (a, b) -> b));
+    synchronized LoadBalancerSnapshot snapshot() {
+        return new LoadBalancerSnapshot(
+                id,
+                observation,
+                management,
+                owned,
+                plan,
+                refusals,
+                switchOver,
+                Optional.ofNullable(outage.current()),
+                lastSuccess,
+                retryAt,
+                changes,
+                failures);
     }
 
-    /** Reads its members alone. Blocks. @throws RollcallException as AWS says */
-    void read(Function<LoadBalancerId, LoadBalancerApi> apis) {
-        read(List.of(this), apis, same -> {});
+    /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
+    synchronized boolean needsReconciliation() {
+        return !isInSync;
+    }
+
+    // --- reads
+
+    synchronized Ticket readStarted() {
+        return new Ticket(++lastTicket);
+    }
+
+    synchronized void readFinished(Ticket ticket, Observation result) {
+        if (ticket.number() < observedAt) {
+            return;
+        }
+        observedAt = ticket.number();
+        if (!result.equals(observation)) {
+            observation = result;
+            isInSync = false;
+        } else if (isInSync) {
+            // The old objects are kept, so the new ones are collected young.
+            lastSuccess = clock.instant();
+        }
+    }
+
+    synchronized void readFailed() {
+        failures++;
+    }
+
+    /** Replaces the observation with newer knowledge than any read that is in progress. */
+    private void assume(Observation known) {
+        observation = known;
+        observedAt = ++lastTicket;
+        isInSync = false;
+    }
+
+    // --- management
+
+    /**
+     * This replica has become the leader. Another replica may have changed the load balancer in the meantime.
+     *
+     * @param record the owned members from etcd's record, or empty if the load balancer is not managed
+     */
+    synchronized void takenOver(Optional<Set<Member>> record) {
+        management = record.isPresent() ? Management.MANAGED : Management.UNMANAGED;
+        owned = record.orElse(Set.of());
+        refusals = Refusals.NONE;
+        switchOver = Optional.empty();
+        assume(new Observation.Unread());
+    }
+
+    /** etcd now has a record of the load balancer with these owned members. */
+    synchronized void recorded(Set<Member> members) {
+        management = management == Management.UNMANAGED ? Management.MANAGED : management;
+        owned = Set.copyOf(members);
+    }
+
+    /** A reconciliation begins with these keys. */
+    synchronized void reconciling(DesiredMembers desired) {
+        isInSync = false;
+        if (management == Management.CONFIRMED_WITHOUT_KEYS && !desired.isEmpty()) {
+            management = Management.MANAGED;
+        }
+    }
+
+    /** A read that began after the last key was deleted has finished. */
+    synchronized void confirmedWithoutKeys(Ticket ticket, Observation result) {
+        management = management == Management.MANAGED ? Management.CONFIRMED_WITHOUT_KEYS : management;
+        readFinished(ticket, result);
+    }
+
+    synchronized void released(String reason) {
+        management = Management.UNMANAGED;
+        owned = Set.of();
+        log.info("no longer managed: " + reason);
+    }
+
+    // --- changes
+
+    synchronized void changeStarted() {
+        changes++;
+    }
+
+    /** AWS has accepted a change, which has led to these members. */
+    synchronized void changed(Observation.Members result) {
+        assume(result);
+        outage.recovered();
+        lastSuccess = clock.instant();
     }
 
     /**
-     * Reads the members of some, all of one lane. Blocks.
+     * All missing members have been tried, and AWS has refused these.
      *
-     * @param each is told of each as soon as it is known, on any thread @throws RollcallException as AWS says, for those that are left
+     * @param revision the revision of the newest key
      */
-    static void read(
-            List<LoadBalancerState> some,
-            Function<LoadBalancerId, LoadBalancerApi> apis,
-            Consumer<LoadBalancerId> each) {
-        long start = System.nanoTime();
-        Map<LoadBalancerId, LoadBalancerState> left = new ConcurrentHashMap<>();
-        some.forEach(state -> left.put(state.id, state));
-        BiConsumer<LoadBalancerId, MemberSnapshot> known = (id, reading) -> {
-            left.remove(id).offer(reading, start);
-            each.accept(id);
-        };
-        apis.apply(some.get(0).id).members(Set.copyOf(left.keySet()), known);
-        left.keySet().forEach(missing -> known.accept(missing, null));
+    synchronized void registrationTried(Map<Member, RollcallException> refused, long revision, long now) {
+        failures += refused.size();
+        refusals = refusals.after(refused, revision, now);
     }
 
-    /** What was read, unless something newer is known. @param reading null where there is none @param start when it began */
-    synchronized void offer(MemberSnapshot reading, long start) {
-        if (start - asOf >= 0) {
-            asOf = start;
-            isMissing = reading == null;
-            String missing = "AWS has no " + id + ": check the region and the name (Route 53: the zone) in its keys";
-            known = isMissing ? MemberSnapshot.failed(new RollcallException(ExitCode.CONFIG, missing)) : reading;
+    /** Members have left, so those that found no room are retried immediately. */
+    synchronized void roomFreed(long now) {
+        refusals = refusals.afterDeparture(now);
+    }
+
+    synchronized void planned(ChangePlan next) {
+        if (next.holdReason() != null && !next.holdReason().equals(plan.holdReason())) {
+            log.warn("held back: " + next.holdReason(), "members", ChangePlan.words(next.heldBack()));
+        }
+        plan = next;
+    }
+
+    synchronized void switchOverPending(SwitchOver pending) {
+        switchOver = Optional.of(pending);
+    }
+
+    synchronized void switchOverTimedOut(RollcallException reason) {
+        outage.failed(reason, null);
+    }
+
+    synchronized void switchOverFinished() {
+        switchOver = Optional.empty();
+    }
+
+    // --- outcomes
+
+    /** No more changes are possible for now. Refused and held-back members may remain. */
+    synchronized void settled(DesiredMembers desired) {
+        switchOver = Optional.empty();
+        outage.recovered();
+        retryAt = Optional.empty();
+        if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {
+            lastSuccess = clock.instant();
+            isInSync = !desired.isEmpty() && desired.stale().isEmpty();
+            shareMembersWith(desired);
         }
     }
 
-    /** Its members are these by what we have changed, or it has to be read if null: what was read until now is older. */
-    synchronized void assume(MemberSnapshot members) {
-        known = members;
-        asOf = System.nanoTime();
-    }
-
-    RollcallException problem() {
-        MemberSnapshot read = known();
-        RollcallException now = outage.current();
-        if (now == null && read != null) {
-            now = read.problem();
+    /** Saves memory by keeping only one of two equal sets. */
+    private void shareMembersWith(DesiredMembers desired) {
+        if (observation instanceof Observation.Members actual
+                && actual.members().equals(desired.members())) {
+            observation = new Observation.Members(desired.members(), actual.port(), actual.ttls());
         }
-        return now != null
-                ? now
-                : refusals.reasons().values().stream().findFirst().orElse(null);
     }
 
-    /** Whether no new member of class {@code single} is waited for, or in vain. */
-    boolean isSettled() {
-        return switchOver == null || outage.current() != null;
+    /**
+     * A reconciliation has failed. A change may still have been applied, so the load balancer has to be read again.
+     *
+     * @return the number of consecutive failures
+     */
+    synchronized int failed(RollcallException cause) {
+        failures++;
+        assume(new Observation.Unread());
+        outage.failed(cause);
+        return outage.failures();
+    }
+
+    synchronized void retryScheduled(Duration delay) {
+        retryAt = Optional.of(clock.instant().plus(delay));
     }
 }

@@ -6,6 +6,7 @@ import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.Durations;
@@ -13,6 +14,7 @@ import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,12 +32,21 @@ public final class ManagerOptions {
         @Option(
                 names = "--config-path",
                 paramLabel = "PATH",
-                description = "Where the keys are in etcd (default: ${DEFAULT-VALUE}).")
+                description = "The path of the keys in etcd (default: ${DEFAULT-VALUE}).")
         private String path = "/lbManager";
 
         /** Without a final slash. */
         public String path() {
             return ConfigPath.of(path).toString();
+        }
+
+        /** Removes the configuration path from the beginning of a key, if the key has it. */
+        public String relative(String key) {
+            return ConfigPath.of(path).relative(key);
+        }
+
+        EtcdOptions etcdOptions() {
+            return etcd;
         }
 
         /** A client, to be closed. */
@@ -56,19 +67,31 @@ public final class ManagerOptions {
         @Option(
                 names = "--concurrency",
                 paramLabel = "N",
-                description = "Load balancers worked on at once, for each type and region (default: ${DEFAULT-VALUE}).")
+                description =
+                        "Maximum number of load balancers changed at once, per type and region (default: ${DEFAULT-VALUE}).")
         int concurrency = 16;
 
         @Option(
                 names = "--aws-rate",
                 paramLabel = "N",
                 defaultValue = "10",
-                description = "AWS calls a second and region (default: ${DEFAULT-VALUE}).")
+                description =
+                        "AWS requests per second and region, with bursts of 4 times as many (default: ${DEFAULT-VALUE}).")
         double rate;
 
+        private AwsClients clients;
+
+        /** Returns the same clients on every call. */
         AwsClients clients() {
-            check(concurrency > 0, "--concurrency is " + concurrency + ": expected more");
-            check(rate > 0, "--aws-rate is " + rate + ": expected more");
+            if (clients == null) {
+                clients = createClients();
+            }
+            return clients;
+        }
+
+        private AwsClients createClients() {
+            check(concurrency > 0, "--concurrency is " + concurrency + ": expected at least 1");
+            check(rate > 0 && Double.isFinite(rate), "--aws-rate is " + rate + ": expected a number greater than 0");
             // The JDK's HTTP client keeps as many connections, read when it makes the first.
             System.setProperty("http.maxConnections", String.valueOf(concurrency));
             return aws.clients(identity.metadata());
@@ -77,6 +100,10 @@ public final class ManagerOptions {
         /** The load balancers of all kinds and regions. */
         public LoadBalancerApis apis() {
             return new LoadBalancerApis(clients(), rate, () -> {});
+        }
+
+        IdentityOptions identity() {
+            return identity;
         }
 
         /** This instance. */
@@ -88,27 +115,49 @@ public final class ManagerOptions {
     /** Which changes may be made. */
     @Command(optionListHeading = "Changes:%n")
     public static final class Changes extends OptionGroup {
-        @Option(names = "--accept-reset", description = "Resume removals although etcd was restored, or is another.")
+        @Option(
+                names = "--accept-reset",
+                description = "Resume removals after the etcd cluster was replaced or restored.")
         private boolean acceptReset;
 
         @Option(
                 names = "--policy",
                 paramLabel = "sync|upsert-only|owned",
-                description = "Deregister members without a key; none; those only that lbmanager itself added (default:"
-                        + " ${DEFAULT-VALUE}).")
+                description = "Which members without a key are deregistered: all, none, or only those that lbmanager"
+                        + " registered (default: ${DEFAULT-VALUE}).")
         private String policy = "sync";
 
         @Option(
                 names = "--min-members",
                 paramLabel = "N",
-                description = "Hold back removals that would leave fewer (default: ${DEFAULT-VALUE}).")
+                description = "Hold back removals that would leave fewer than N members (default: ${DEFAULT-VALUE}).")
         private int minMembers;
 
         @Option(
                 names = "--max-removals",
                 paramLabel = "N|P%",
-                description = "Hold back a change that removes more, or more percent (default: ${DEFAULT-VALUE}).")
+                description =
+                        "Hold back a change that removes more than N members or P percent (default: ${DEFAULT-VALUE}).")
         private String maxRemovals = "100%";
+
+        private Optional<Duration> dnsTtl = Optional.empty();
+
+        @Option(
+                names = "--dns-ttl",
+                paramLabel = "DURATION",
+                description =
+                        "TTL of Route 53 records (default: 60s). If given, it is also applied to unchanged records.")
+        void setDnsTtl(Duration ttl) {
+            check(
+                    ttl.getNano() == 0 && ttl.toSeconds() <= Integer.MAX_VALUE,
+                    "--dns-ttl is " + Durations.format(ttl) + ": expected whole seconds, at most " + Integer.MAX_VALUE);
+            dnsTtl = Optional.of(ttl);
+        }
+
+        /** Returns the planner for these options and a value of {@code --switch-timeout}, which may be null. */
+        Planner planner(Duration switchTimeout) {
+            return new Planner(rules(switchTimeout), dnsTtl);
+        }
 
         /** Without a switch-over. */
         public ChangeRules rules() {
@@ -136,9 +185,9 @@ public final class ManagerOptions {
                 names = "--resync",
                 paramLabel = "DURATION",
                 defaultValue = "60s",
-                description = "Read the real state again this often, and correct drift (default: ${DEFAULT-VALUE}).")
+                description = "Read AWS and etcd again at this interval and correct drift (default: ${DEFAULT-VALUE}).")
         void setResync(Duration time) {
-            check(!time.isZero(), "--resync is 0: expected more");
+            check(!time.isZero(), "--resync is 0: expected a positive duration");
             resync = time;
         }
 
@@ -146,7 +195,7 @@ public final class ManagerOptions {
                 names = "--ttl",
                 paramLabel = "DURATION",
                 defaultValue = "15s",
-                description = "How long a death goes unnoticed, with --ha and announce (default: ${DEFAULT-VALUE}).")
+                description = "Lifetime of the etcd lease of a leader or an announced key (default: ${DEFAULT-VALUE}).")
         void setTtl(Duration time) {
             check(time.toSeconds() >= 2, "--ttl is " + Durations.format(time) + ": expected at least 2s");
             ttl = time;
@@ -159,11 +208,22 @@ public final class ManagerOptions {
         @Mixin
         Timing timing;
 
-        @Option(names = "--wait", description = "Be ready only once the member is in service.")
+        @Option(names = "--wait", description = "Report readiness only when the member is in service.")
         boolean untilInService;
 
-        @Option(names = "--linger", paramLabel = "DURATION", description = "Go on this long after deleting the key.")
+        @Option(
+                names = "--linger",
+                paramLabel = "DURATION",
+                description = "Keep running this long after deleting the key, while requests still arrive.")
         Duration linger = Duration.ZERO;
+
+        @Option(
+                names = "--drain-timeout",
+                paramLabel = "DURATION",
+                defaultValue = "10m",
+                description =
+                        "With --termination-hook, wait at most this long for the drain (default: ${DEFAULT-VALUE}).")
+        Duration drainTimeout;
     }
 
     /** How the daemon works. */
@@ -175,20 +235,33 @@ public final class ManagerOptions {
         @Mixin
         Timing timing;
 
-        @Option(names = "--ha", description = "Any number of copies: one leads, the others stand by.")
+        @Option(names = "--ha", description = "Elect a leader among all replicas. Only the leader makes changes.")
         private boolean ha;
 
         @Option(
                 names = "--switch-timeout",
                 paramLabel = "DURATION",
-                description = "In class single the old member goes once the new one is in service; report when that"
-                        + " takes longer than this (default: it goes at once).")
+                description = "In class single, keep the old member until the new one is in service, and report a"
+                        + " longer wait than this (default: do not wait).")
         private Duration switchTimeout;
 
         /** Where to note etcd's revision: the folder that systemd gives a service; or null. */
         Path stateFolder() {
             String folder = environment().get("STATE_DIRECTORY");
             return folder == null ? null : Path.of(folder);
+        }
+
+        Planner planner() {
+            return new Planner(rules(), changes.dnsTtl);
+        }
+
+        Duration dnsTtl() {
+            return changes.dnsTtl.orElse(DnsApi.DEFAULT_TTL);
+        }
+
+        /** Returns the options that decide which changes are made. */
+        public Changes changes() {
+            return changes;
         }
 
         /** Whether there may be other copies. */
@@ -198,7 +271,7 @@ public final class ManagerOptions {
 
         /** Which changes may be made, and how. */
         public ChangeRules rules() {
-            check(!Duration.ZERO.equals(switchTimeout), "--switch-timeout is 0: expected more");
+            check(!Duration.ZERO.equals(switchTimeout), "--switch-timeout is 0: expected a positive duration");
             return changes.rules(switchTimeout);
         }
     }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -26,19 +27,33 @@ import java.util.function.UnaryOperator;
  * /rollcall/lbmanager/lbManager/managed/elb/us-east-1/web   had a key once, and has not been emptied since; the value
  *                                                           names the members that lbmanager itself added, with
  *                                                           --policy owned only: {"owned":["i-1"]}
+ * /rollcall/lbmanager/lbManager/dns-change/route53/...      the ID of the last Route 53 change that added an address
  * /rollcall/lbmanager/lbManager/cluster                     the id of the etcd cluster that removals are made for
  * /rollcall/lbmanager/lbManager/leader                      see {@link LeaderElection}
  * </pre>
  *
  * <p>It is not below the configuration's path, so that deleting that does not make it forget what is to be emptied.
  * Every method blocks, and throws as {@link EtcdConnection}. Thread-safe.
- *
- * @param fence adds what has to hold for anything to be written
  */
-record ManagerStateStore(EtcdConnection etcd, String configPath, UnaryOperator<EtcdTransaction> fence) {
+final class ManagerStateStore {
     private static final Gson GSON = new Gson();
 
     private record Managed(List<String> owned) {}
+
+    private final EtcdConnection etcd;
+    private final String configPath;
+    private final UnaryOperator<EtcdTransaction> fence;
+
+    /**
+     * Creates a store.
+     *
+     * @param fence adds the condition under which a transaction may write
+     */
+    ManagerStateStore(EtcdConnection etcd, String configPath, UnaryOperator<EtcdTransaction> fence) {
+        this.etcd = etcd;
+        this.configPath = configPath;
+        this.fence = fence;
+    }
 
     /** Where something is kept. @param what such as {@code leader} */
     static String key(String configPath, String what) {
@@ -77,7 +92,20 @@ record ManagerStateStore(EtcdConnection etcd, String configPath, UnaryOperator<E
     }
 
     void removeManaged(LoadBalancerId balancer) {
-        write(etcd.transaction().delete(key("managed/", balancer)));
+        write(etcd.transaction().delete(key("managed/", balancer)).delete(key("dns-change/", balancer)));
+    }
+
+    /** Returns the ID of the last Route 53 change that added an address to a name. */
+    Optional<String> dnsChange(LoadBalancerId name) {
+        return etcd.get(key("dns-change/", name)).map(EtcdEntry::value).filter(id -> id.matches("[\\w-]{1,128}"));
+    }
+
+    void saveDnsChange(LoadBalancerId name, String changeId) {
+        write(etcd.transaction().put(key("dns-change/", name), changeId));
+    }
+
+    void removeDnsChange(LoadBalancerId name) {
+        write(etcd.transaction().delete(key("dns-change/", name)));
     }
 
     /** The cluster id that removals are made for, or empty. */

@@ -1,149 +1,157 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.ChangeHistory;
-import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Status;
-import io.github.rollcall.process.Status.Level;
-import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** What lbmanager is doing, for the page, {@code /status.json} and Prometheus. AWS is asked for the members' health only. */
-record ManagerStatus(
-        ReconcileLoop loop,
-        DesiredState desired,
-        PrefixWatcher watcher,
-        AwsClients aws,
-        ReconcileQueue<LoadBalancerState> healthReader,
-        Duration resync,
-        ChangeHistory history) {
-    private static final String WAY_OUT =
-            "put the keys back, restart with another limit, or see at the members why AWS refuses them";
+/** Builds the content of the status page and of {@code /status.json} from snapshots. It is thread-safe. */
+@NullMarked
+final class ManagerStatus {
+    /** The role of a standby replica begins with these words. */
+    static final String STANDBY = "stands by";
 
-    /** For people. @param restored why removals are suspended in every load balancer, or null */
-    Status read(String role, String restored) {
+    private static final int MOST_MALFORMED_KEYS = 1_000;
+
+    private final ReconcileLoop loop;
+    private final DesiredState desired;
+    private final HealthCache health;
+    private final ChangeHistory history;
+
+    ManagerStatus(ReconcileLoop loop, DesiredState desired, HealthCache health, ChangeHistory history) {
+        this.loop = loop;
+        this.desired = desired;
+        this.health = health;
+        this.history = history;
+    }
+
+    /**
+     * Returns the current status.
+     *
+     * @param restored the reason why removals wait for {@code --accept-reset}, or null
+     * @param etcdProblem the reason why etcd cannot be read, or null
+     */
+    Status read(Leadership leadership, @Nullable String restored, @Nullable RollcallException etcdProblem) {
+        boolean isActive = loop.isActive();
+        // A standby replica shows only the keys. What it learned about AWS as the leader is out of date.
+        List<LoadBalancerSnapshot> states = loop.snapshots().stream()
+                .map(state -> isActive ? state : LoadBalancerSnapshot.of(state.id(), new Observation.Unread()))
+                .sorted(Comparator.comparing(LoadBalancerSnapshot::id))
+                .toList();
         List<Status.Notice> notices = new ArrayList<>();
         if (restored != null) {
-            notices.add(new Status.Notice(
-                    Level.ERROR,
-                    restored + ": removals are suspended",
-                    "restart every copy with --accept-reset to resume"));
+            notices.add(error(restored + "; removals are suspended", EtcdRestoreGuard.REMEDY));
         }
-        if (desired.malformedCount() > 0) {
-            notices.add(new Status.Notice(
-                    Level.ERROR, desired.malformedCount() + " malformed keys are ignored", "correct or delete them"));
+        if (etcdProblem != null) {
+            notices.add(notice("etcd", etcdProblem));
         }
-        boolean isActive = loop.active;
         if (isActive) {
-            loop.problems().forEach(problem -> notices.add(new Status.Notice(Level.WARNING, problem.getMessage(), "")));
-            loop.states().forEach(this::lookAtHealth);
+            loop.readProblems().forEach((lane, problem) -> notices.add(notice(lane.name(), problem)));
         }
-        // What it knew while it led is old.
-        List<LoadBalancerState> states = loop.states().stream()
-                .map(state -> isActive ? state : new LoadBalancerState(state.id))
-                .sorted(Comparator.comparing(s -> s.id))
-                .toList();
-        for (LoadBalancerState state : states) {
-            ChangePlan plan = state.plan;
-            if (!plan.heldBack().isEmpty() && restored == null) {
-                String what = plan.holdReason() + ": " + ChangePlan.words(plan.heldBack());
-                notices.add(new Status.Notice(Level.ERROR, state.id + ": held back: " + what, WAY_OUT));
+        for (LoadBalancerSnapshot state : states) {
+            addProblems(state, notices);
+            if (restored == null && !state.plan().heldBack().isEmpty()) {
+                notices.add(heldBack(state));
             }
         }
-        List<Status.Subject> subjects = states.stream()
-                .map(state -> subject(state, desired.members(state.id)))
-                .toList();
-        return new Status(role, notices, subjects, history.newestFirst());
+        addMalformedKeys(notices);
+        health.retain(states.stream().map(LoadBalancerSnapshot::id).collect(Collectors.toSet()));
+        List<Status.Subject> subjects = states.stream().map(this::subject).toList();
+        return new Status(role(leadership), notices, subjects, history.newestFirst());
     }
 
-    /** A call, and so only while somebody looks, and no more often than AWS is read otherwise; it shows at the next look. */
-    private void lookAtHealth(LoadBalancerState state) {
-        Instant due = state.healthAsOf.plus(resync);
-        if (due.isBefore(Instant.now())) {
-            healthReader.add(state);
+    /** Returns the summary line for a result of {@link #read}. */
+    List<Status.Fact> summary(Status status, Leadership leadership) {
+        List<Status.Member> members =
+                status.subjects().stream().flatMap(s -> s.members().stream()).toList();
+        String totals = members.stream().filter(Status.Member::wanted).count() + " desired";
+        if (loop.isActive()) {
+            totals += ", "
+                    + members.stream()
+                            .filter(m -> Objects.equals(m.present(), true))
+                            .count() + " registered";
         }
-        if (due.plus(resync).isBefore(Instant.now())) {
-            // Nobody has looked lately: what is known is old.
-            state.health = Map.of();
+        Instant lastSync = loop.snapshots().stream()
+                .map(LoadBalancerSnapshot::lastSuccess)
+                .reduce(loop.lastRead(), (a, b) -> a.isAfter(b) ? a : b);
+        String leader = leadership.leader();
+        return List.of(
+                new Status.Fact(
+                        "Load balancers", String.valueOf(status.subjects().size())),
+                new Status.Fact("Members", totals),
+                new Status.Fact("Leader", leader.isEmpty() ? "unknown" : leader.replaceFirst(" since \\S+$", "")),
+                lastSync.equals(Instant.EPOCH)
+                        ? new Status.Fact("Last sync", "never")
+                        : Status.Fact.of("Last sync", lastSync));
+    }
+
+    private String role(Leadership leadership) {
+        if (!leadership.isContested()) {
+            return "";
+        }
+        String leader = leadership.leader();
+        if (loop.isActive()) {
+            return "leads: " + leader;
+        }
+        return leader.isEmpty() ? STANDBY : STANDBY + " for " + leader;
+    }
+
+    private Status.Subject subject(LoadBalancerSnapshot state) {
+        Map<Member, MemberHealth> known = state.observation()
+                .known()
+                .map(actual -> health.get(state.id(), actual))
+                .orElse(Map.of());
+        return LoadBalancerView.of(state, desired.members(state.id()), known);
+    }
+
+    private static void addProblems(LoadBalancerSnapshot state, List<Status.Notice> notices) {
+        state.failure()
+                .or(state.observation()::problem)
+                .ifPresent(problem -> notices.add(notice(state.id().toString(), problem)));
+        new TreeMap<>(Refusals.NONE.news(state.refusals().reasons()))
+                .forEach((reason, members) -> notices.add(error(
+                        state.id() + ": cannot register " + ChangePlan.words(members) + ": " + reason,
+                        "correct the cause, or delete the keys of these members")));
+    }
+
+    private static Status.Notice heldBack(LoadBalancerSnapshot state) {
+        ChangePlan plan = state.plan();
+        return error(
+                state.id() + ": held back: " + plan.holdReason() + ": " + ChangePlan.words(plan.heldBack()),
+                "put the keys back, restart with another limit, or correct the problem that the message names");
+    }
+
+    private void addMalformedKeys(List<Status.Notice> notices) {
+        for (MalformedKeys.Entry key : desired.malformed(MOST_MALFORMED_KEYS)) {
+            notices.add(
+                    error("malformed key " + key.key() + " is ignored: " + key.reason(), "correct or delete the key"));
+        }
+        int more = desired.malformedCount() - MOST_MALFORMED_KEYS;
+        if (more > 0) {
+            notices.add(error(more + " more malformed keys are ignored", "correct or delete the keys"));
         }
     }
 
-    /** A load balancer. @param wanted by its keys */
-    static Status.Subject subject(LoadBalancerState state, DesiredMembers wanted) {
-        MemberSnapshot actual = state.readable();
-        RollcallException problem = state.problem();
-        Set<Member> desiredMembers = actual == null ? wanted.members() : actual.complete(wanted.members());
-        Set<Member> registered = actual == null ? Set.of() : actual.members();
-        List<Status.Member> members = Stream.of(desiredMembers, registered, state.health.keySet())
-                .flatMap(Set::stream)
-                .distinct()
-                .sorted(Comparator.comparing(Member::toString))
-                .map(member -> member(state, member, desiredMembers.contains(member), actual))
-                .toList();
-        String memberClass = wanted.isEmpty() ? "no keys" : wanted.memberClass().word();
-        String summary = memberClass + ", " + desiredMembers.size() + " wanted, "
-                + (actual == null ? "those registered are not known" : registered.size() + " registered");
-        Level level = problem == null && state.plan.heldBack().isEmpty() ? Level.OK : Level.ERROR;
-        String failure = problem == null ? "" : problem.getMessage();
-        return new Status.Subject(state.id.toString(), level, summary, members, failure, state.retryAt);
+    private static Status.Notice notice(String subject, RollcallException problem) {
+        String message = String.valueOf(problem.getMessage());
+        return new Status.Notice(
+                problem.isTransient() ? Status.Level.WARNING : Status.Level.ERROR,
+                message.contains(subject) ? message : subject + ": " + message,
+                "");
     }
 
-    /** @param actual null where it is not known */
-    private static Status.Member member(
-            LoadBalancerState state, Member member, boolean isWanted, MemberSnapshot actual) {
-        Boolean present = actual == null ? null : (Boolean) actual.members().contains(member);
-        MemberHealth now = state.health.get(member);
-        String why = now == null ? "" : now.description();
-        if (state.plan.heldBack().contains(member)) {
-            why = "held back: " + state.plan.holdReason();
-        } else if (present == null || !present) {
-            RollcallException refusal = state.refusals.reasons().get(member);
-            why = refusal == null ? why : refusal.getMessage();
-        }
-        boolean isRight = (present == null || present == isWanted)
-                && (!isWanted || now == null || now.state() == MemberHealth.State.IN_SERVICE);
-        String words = now == null ? "" : now.state().words();
-        return new Status.Member(member.toString(), isWanted, present, isRight ? Level.OK : Level.WARNING, words, why);
-    }
-
-    void addTo(Metrics metrics) {
-        Metrics.Each<LoadBalancerState> each =
-                new Metrics.Each<>("load_balancer", loop::states, state -> state.id.toString());
-        metrics.gauge("rollcall_lb_desired_members", "Members that keys ask for", each, s -> desired.members(s.id)
-                .members()
-                .size());
-        metrics.gauge(
-                "rollcall_lb_actual_members",
-                "Members registered, as last read",
-                each,
-                s -> s.readable() == null ? 0 : s.readable().members().size());
-        metrics.gauge("rollcall_lb_held_back_changes", "Removals that a guard holds back", each, s -> s.plan.heldBack()
-                .size());
-        metrics.gauge(
-                "rollcall_lb_last_success_timestamp_seconds",
-                "When the load balancer was last seen as its keys want it, or changed",
-                each,
-                s -> s.lastSuccess.toEpochMilli() / 1_000.0);
-        metrics.counter("rollcall_lb_changes_total", "Changes sent to AWS", each, s -> s.changes.get());
-        metrics.counter("rollcall_lb_failures_total", "Changes and readings that failed", each, s -> s.failures.get());
-        metrics.gauge("rollcall_leader", "1 if this copy acts, 0 if it stands by", () -> loop.active ? 1 : 0);
-        metrics.gauge("rollcall_malformed_keys", "Keys that are ignored", desired::malformedCount);
-        metrics.gauge(
-                "rollcall_etcd_last_seen_timestamp_seconds",
-                "When etcd last answered",
-                () -> watcher.lastContact().toEpochMilli() / 1_000.0);
-        metrics.awsCalls(aws.calls());
+    private static Status.Notice error(String text, String remedy) {
+        return new Status.Notice(Status.Level.ERROR, text, remedy);
     }
 }

@@ -1,7 +1,10 @@
 package io.github.rollcall.lbmanager;
 
+import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.api.RequestBudget;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.ReconcileQueue;
@@ -9,179 +12,267 @@ import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The way from a key to AWS: what has changed is queued, and reconciled with what the keys want by then. What AWS
- * has is read every {@code --resync}, of many together, and of a single one where it is not known. Thread-safe.
+ * Decides when each load balancer is read and reconciled. A changed key queues its load balancer. A resync reads each lane in the
+ * background and queues only the load balancers that need it. The loop starts paused. It is thread-safe.
  */
+@NullMarked
 final class ReconcileLoop {
-    /** How late AWS may show that a member was deregistered. */
-    static final Duration SHOWN_LATE = Duration.ofSeconds(10);
-    /** For what the operator has to correct; each {@code --resync} tries it as well. */
-    private static final RetryPolicies REFUSED = new RetryPolicies(Duration.ofSeconds(1), Duration.ofMinutes(5));
+    /** AWS may list a deregistered member for this long. */
+    static final Duration LISTING_DELAY = Duration.ofSeconds(10);
+    /** The backoff for failures that an operator has to correct. Every resync retries them too. */
+    private static final RetryPolicies REJECTED = new RetryPolicies(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
     private final DesiredState desired;
     private final LoadBalancerReconciler reconciler;
+    private final Function<LoadBalancerId, LoadBalancerApi> apis;
+    private final ChangeHistory history;
+    private final InstantSource clock;
+
     private final ConcurrentMap<LoadBalancerId, LoadBalancerState> states = new ConcurrentHashMap<>();
-    final ReconcileQueue<LoadBalancerId> queue;
-    /** Lanes, of which each is read together. */
-    private final ReconcileQueue<String> readings;
-    /** Of the readings, by lane. */
-    private final ConcurrentMap<String, OutageLog> outages = new ConcurrentHashMap<>();
+    private final ReconcileQueue<LoadBalancerId> reconciliations;
+    private final ReconcileQueue<Lane> reads;
+    private final ConcurrentMap<Lane, OutageLog> readOutages = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final Queue<CompletableFuture<Void>> awaitingSettled = new ConcurrentLinkedQueue<>();
 
-    /** When AWS was last read, or this copy began to act. */
-    volatile Instant lastRead = Instant.now();
-    /** Whether anything is changed; what is under way goes on. */
-    volatile boolean active;
+    private volatile Mode mode = Mode.PAUSED;
+    private volatile Instant lastRead = Instant.EPOCH;
 
-    ReconcileLoop(DesiredState desired, LoadBalancerReconciler reconciler, int concurrency) {
+    private enum Mode {
+        PAUSED,
+        ACTIVE,
+        STOPPED
+    }
+
+    ReconcileLoop(
+            DesiredState desired,
+            LoadBalancerReconciler reconciler,
+            Function<LoadBalancerId, LoadBalancerApi> apis,
+            ChangeHistory history,
+            int concurrency,
+            ReconcileQueue.Scheduler scheduler,
+            InstantSource clock) {
         this.desired = desired;
         this.reconciler = reconciler;
-        queue = new ReconcileQueue<>(concurrency, ReconcileLoop::lane, this::reconcile, reconciler.scheduler());
-        readings = new ReconcileQueue<>(Integer.MAX_VALUE, name -> "", this::read, reconciler.scheduler());
+        this.apis = apis;
+        this.history = history;
+        this.clock = clock;
+        reconciliations = new ReconcileQueue<>(concurrency, id -> Lane.of(id).name(), this::reconcile, scheduler);
+        reads = new ReconcileQueue<>(Integer.MAX_VALUE, lane -> "", this::read, scheduler);
+        reconciliations.onIdle(this::notifyWaiters);
+        reads.onIdle(this::notifyWaiters);
     }
 
-    /** What is read and changed together, and whose slowness is no other's: a kind in a region, or a hosted zone. */
-    static String lane(LoadBalancerId id) {
-        String region = id.kind().word() + "/" + id.region();
-        return id.kind() == LoadBalancerId.Kind.ROUTE53 ? region + "/" + id.zone() : region;
+    // --- control
+
+    /**
+     * Discards everything that is known about AWS, reads it again and reconciles.
+     *
+     * @param managed the load balancers of which etcd has a record, each with its owned members
+     */
+    synchronized void resume(Map<LoadBalancerId, Set<Member>> managed) {
+        if (mode == Mode.STOPPED) {
+            return;
+        }
+        managed.keySet().forEach(this::state);
+        states.forEach((id, state) -> state.takenOver(Optional.ofNullable(managed.get(id))));
+        mode = Mode.ACTIVE;
+        lanes().forEach(reads::add);
     }
 
-    void include(Collection<LoadBalancerId> ids) {
-        ids.forEach(id -> states.computeIfAbsent(id, LoadBalancerState::new));
+    /** Starts no more steps. A step that is in progress continues. */
+    synchronized void pause() {
+        mode = mode == Mode.ACTIVE ? Mode.PAUSED : mode;
     }
 
-    void wake(Collection<LoadBalancerId> ids) {
+    /** Pauses permanently. The result completes when no step is in progress. */
+    synchronized CompletableFuture<Void> stop() {
+        mode = Mode.STOPPED;
+        notifyWaiters();
+        return stopped;
+    }
+
+    /** The result completes when every load balancer matches its keys or has failed. */
+    CompletableFuture<Void> whenSettled() {
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        awaitingSettled.add(settled);
+        notifyWaiters();
+        return settled;
+    }
+
+    private void notifyWaiters() {
+        if (mode == Mode.STOPPED && reconciliations.isIdle()) {
+            stopped.complete(null);
+        }
+        if (!awaitingSettled.isEmpty()
+                && reads.isIdle()
+                && reconciliations.isIdle()
+                && snapshots().stream().allMatch(LoadBalancerSnapshot::isSettled)) {
+            awaitingSettled.removeIf(waiter -> waiter.complete(null));
+        }
+    }
+
+    /** Queues load balancers whose keys have changed. */
+    synchronized void keysChanged(Collection<LoadBalancerId> ids) {
         for (LoadBalancerId id : ids) {
-            LoadBalancerState state = states.computeIfAbsent(id, LoadBalancerState::new);
-            RollcallException problem = state.outage.current();
-            // What AWS throttles, or is out of reach for, is left to its retry; a late switch is not.
-            if (problem == null || !problem.isTransient() || state.switchOver != null) {
-                queue.add(id);
+            LoadBalancerSnapshot state = state(id).snapshot();
+            // While AWS throttles or is unreachable, a key does not shorten the backoff. A late switch-over is not such
+            // a failure.
+            boolean isBackingOff =
+                    state.failure().filter(RollcallException::isTransient).isPresent()
+                            && state.switchOver().isEmpty();
+            if (isActive() && !isBackingOff) {
+                reconciliations.add(id);
             }
         }
     }
 
-    /** Forgets load balancers that have no keys any more and were let go. */
-    void forgetOld() {
-        states.keySet().stream().filter(queue::isIdle).forEach(this::forgetIfOver);
-        // A key may have been put in that instant.
-        include(desired.balancers());
-        outages.keySet().removeIf(lane -> states.keySet().stream().noneMatch(id -> lane(id).equals(lane)));
+    /** Forgets released load balancers and, unless the loop is paused, reads AWS again. */
+    void resync() {
+        forgetReleased();
+        if (isActive()) {
+            // A read that takes longer than the interval is not followed by another at once, which would exhaust the
+            // quota.
+            lanes().stream().filter(reads::isIdle).forEach(reads::add);
+        }
     }
 
-    /** @return its state, or null where it is forgotten */
-    private LoadBalancerState forgetIfOver(LoadBalancerId id) {
-        // AWS shows a departure some seconds late: a member that came back by then would be taken for registered.
-        Instant shown = Instant.now().minus(SHOWN_LATE);
-        return states.computeIfPresent(
-                id, (same, state) -> isOver(state) && state.lastSuccess.isBefore(shown) ? null : state);
+    synchronized void forgetReleased() {
+        states.keySet().stream().filter(reconciliations::isIdle).forEach(this::forgetIfReleased);
+        readOutages.keySet().retainAll(lanes());
     }
 
-    /** Reads what AWS has, and reconciles. @param isFirst whether nothing is known, also of what a reading under way has read */
-    void readAll(boolean isFirst) {
-        // Where a reading takes longer than --resync, the next one would use up the account's calls.
-        states.keySet().stream()
-                .map(ReconcileLoop::lane)
-                .distinct()
-                .filter(lane -> isFirst || readings.isIdle(lane))
-                .forEach(readings::add);
+    // --- views
+
+    boolean isActive() {
+        return mode == Mode.ACTIVE;
     }
 
-    /** Whether nothing is to be done in it any more. What is managed is known only while this copy acts. */
-    private boolean isOver(LoadBalancerState state) {
-        return !(active && state.isManaged) && !desired.hasKeys(state.id);
+    /** Returns the time of the last successful read of AWS by a resync, or the epoch. */
+    Instant lastRead() {
+        return lastRead;
     }
 
-    Collection<LoadBalancerState> states() {
-        return states.values();
+    List<LoadBalancerSnapshot> snapshots() {
+        return states.values().stream().map(LoadBalancerState::snapshot).toList();
     }
 
-    /** What keeps load balancers from being read at the moment. */
-    List<RollcallException> problems() {
-        return outages.values().stream()
-                .map(OutageLog::current)
-                .filter(Objects::nonNull)
-                .toList();
+    /** Returns the failures that currently prevent lanes from being read. */
+    Map<Lane, RollcallException> readProblems() {
+        Map<Lane, RollcallException> problems = new TreeMap<>(Comparator.comparing(Lane::name));
+        readOutages.forEach(
+                (lane, outage) -> Optional.ofNullable(outage.current()).ifPresent(e -> problems.put(lane, e)));
+        return problems;
     }
 
-    /** Whether every load balancer is as it is to be, or has failed. */
-    boolean isSettled() {
-        return readings.isIdle() && queue.isIdle() && states.values().stream().allMatch(LoadBalancerState::isSettled);
+    // --- work
+
+    private LoadBalancerState state(LoadBalancerId id) {
+        return states.computeIfAbsent(id, absent -> new LoadBalancerState(id, clock));
+    }
+
+    private Set<Lane> lanes() {
+        return states.keySet().stream().map(Lane::of).collect(Collectors.toSet());
+    }
+
+    /** Returns true if there is nothing to do for a load balancer. Only an active loop knows which ones are managed. */
+    private boolean isReleased(LoadBalancerState state) {
+        return !(isActive() && state.snapshot().isManaged()) && !desired.hasKeys(state.id());
+    }
+
+    /** The state is kept for a while, because a new read could list a member that has left as registered. */
+    private synchronized void forgetIfReleased(LoadBalancerId id) {
+        LoadBalancerState state = states.get(id);
+        if (state != null
+                && isReleased(state)
+                && state.snapshot().lastSuccess().plus(LISTING_DELAY).isBefore(clock.instant())) {
+            states.remove(id);
+        }
     }
 
     private Optional<Duration> reconcile(LoadBalancerId id) {
-        LoadBalancerState state = active ? forgetIfOver(id) : null;
-        if (state == null || isOver(state)) {
+        LoadBalancerState state = states.get(id);
+        if (state == null || !isActive()) {
+            return Optional.empty();
+        }
+        if (isReleased(state)) {
+            forgetIfReleased(id);
             return Optional.empty();
         }
         try {
-            if (state.known() == null) {
-                state.read(reconciler.apis());
-            }
-            Optional<Duration> again = reconciler.reconcile(state, () -> desired.members(id));
-            state.retryAt = again.filter(delay -> state.problem() != null)
-                    .map(Instant.now()::plus)
-                    .orElse(null);
-            if (again.isEmpty() && state.needsLastReading && !desired.hasKeys(id)) {
-                // A member that was added by hand since the reading before goes with the last key.
-                state.needsLastReading = false;
-                MemberSnapshot left = state.known();
-                state.read(reconciler.apis());
-                if (desired.hasKeys(id)) {
-                    // One came back meanwhile, and AWS may still show it as it was.
-                    state.assume(left);
-                }
-                return reconcile(id);
-            }
-            return again;
+            return reconciler.reconcile(state);
         } catch (RollcallException e) {
-            return active ? Optional.of(failed(state, e)) : Optional.empty();
+            return isActive() ? Optional.of(backOff(state, e)) : Optional.empty();
         }
     }
 
-    private Duration failed(LoadBalancerState state, RollcallException why) {
-        state.failures.incrementAndGet();
-        // It may have been done.
-        state.assume(null);
-        RollcallException before = state.outage.current();
-        if (before == null || !before.getMessage().equals(why.getMessage())) {
-            // Not each retry: the changes before it would be gone from the page.
-            reconciler.history().add(state.id.toString(), "reconcile", why.getMessage());
+    private Duration backOff(LoadBalancerState state, RollcallException cause) {
+        // Only a new failure enters the history, so that retries do not push the changes off the status page.
+        if (!state.snapshot().failure().map(Throwable::getMessage).equals(Optional.ofNullable(cause.getMessage()))) {
+            history.add(state.id().toString(), "reconcile", cause.getMessage());
         }
-        state.outage.failed(why);
-        Duration delay = (why.isTransient() ? RetryPolicies.SERVICE : REFUSED).delay(state.outage.failures());
-        state.retryAt = Instant.now().plus(delay);
+        Duration delay = (cause.isTransient() ? RetryPolicies.SERVICE : REJECTED).delay(state.failed(cause));
+        state.retryScheduled(delay);
         return delay;
     }
 
-    private Optional<Duration> read(String lane) {
-        List<LoadBalancerState> inLane = states.values().stream()
-                .filter(state -> lane(state.id).equals(lane) && !isOver(state))
-                .toList();
-        if (inLane.isEmpty()) {
-            // What could not be read, if anything, has no keys any more.
-            outages.remove(lane);
+    private Optional<Duration> read(Lane lane) {
+        if (!isActive()) {
             return Optional.empty();
         }
-        OutageLog outage = outages.computeIfAbsent(lane, same -> new OutageLog(Log.of(same)));
+        Map<LoadBalancerId, PendingRead> pending = new HashMap<>();
+        states.forEach((id, state) -> {
+            if (Lane.of(id).equals(lane) && !isReleased(state)) {
+                pending.put(id, new PendingRead(state, state.readStarted()));
+            }
+        });
+        if (pending.isEmpty()) {
+            readOutages.remove(lane);
+            return Optional.empty();
+        }
+        OutageLog outage = readOutages.computeIfAbsent(lane, absent -> new OutageLog(Log.of(lane.name())));
         try {
-            LoadBalancerState.read(inLane, reconciler.apis(), id -> {
-                lastRead = Instant.now();
-                queue.add(id);
-            });
+            LoadBalancerApi api = apis.apply(pending.keySet().iterator().next());
+            RequestBudget.inBackground(() -> Observation.readAll(
+                    api,
+                    pending.keySet(),
+                    (id, result) -> finishRead(Objects.requireNonNull(pending.get(id)), result)));
             outage.recovered();
             return Optional.empty();
         } catch (RollcallException e) {
-            inLane.forEach(state -> state.failures.incrementAndGet());
+            pending.values().forEach(read -> read.state().readFailed());
             outage.failed(e);
-            return active ? Optional.of(RetryPolicies.SERVICE.delay(outage.failures())) : Optional.empty();
+            return Optional.of(RetryPolicies.SERVICE.delay(outage.failures()));
+        }
+    }
+
+    private record PendingRead(LoadBalancerState state, LoadBalancerState.Ticket ticket) {}
+
+    private void finishRead(PendingRead read, Observation result) {
+        lastRead = clock.instant();
+        read.state().readFinished(read.ticket(), result);
+        if (read.state().needsReconciliation()) {
+            reconciliations.add(read.state().id());
         }
     }
 }

@@ -1,35 +1,41 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The members that AWS does not take, of one load balancer: they cost calls and may never be taken, so that they are tried
- * again ever more rarely, all together; at once when a key was put. Times are as {@link System#nanoTime()}.
+ * The members of one load balancer that AWS refuses to register. AWS may never accept them, so they are retried together with a
+ * growing delay. Times are values of {@link System#nanoTime()}. It is immutable.
  *
- * @param since when it began to refuse the last of them @param revision of the key that was put last by then
+ * @param since when AWS began to refuse the newest of these members
+ * @param revision the revision of the newest key at the last attempt
  */
+@NullMarked
 record Refusals(Map<Member, RollcallException> reasons, long since, long retryAt, long revision) {
     static final Refusals NONE = new Refusals(Map.of(), 0, 0, 0);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+
+    private static final Duration FIRST_DELAY = Duration.ofMillis(250);
+    private static final Duration LONGEST_DELAY = Duration.ofMinutes(5);
 
     /**
-     * How long old members stay where less than half would be left without a new one that is refused: AWS takes an instance once it
-     * runs. Less than the 5 minutes after which an alert reports removals that are held back.
+     * Old members stay this long if fewer than half of the desired members would be left. AWS accepts an instance once it is
+     * running. The time is shorter than the five minutes after which an alert reports held-back removals.
      */
-    private static final Duration OLD_ONES_STAY = Duration.ofMinutes(3);
+    private static final Duration GRACE = Duration.ofMinutes(3);
 
-    /** Whether to register now who is missing. @param missing all that are to be there and are not */
-    boolean areDue(Set<Member> missing, long latestPut, long now) {
-        return retryAt - now <= 0 || latestPut > revision || !missing.equals(reasons.keySet());
+    /** Returns true if the missing members are to be tried now: they have changed, a key was written, or the delay is over. */
+    boolean areDue(Set<Member> missing, long newestRevision, long now) {
+        return !missing.equals(reasons.keySet())
+                || (!missing.isEmpty() && (retryAt - now <= 0 || newestRevision > revision));
     }
 
-    /** Reasons that are not known yet, and whom they concern. */
+    /** Groups the members whose refusal is new, or has a new reason, by that reason. */
     Map<String, Set<Member>> news(Map<Member, RollcallException> refused) {
         return refused.keySet().stream()
                 .filter(member -> !message(reasons, member).equals(message(refused, member)))
@@ -37,29 +43,35 @@ record Refusals(Map<Member, RollcallException> reasons, long since, long retryAt
     }
 
     private static String message(Map<Member, RollcallException> refused, Member member) {
-        return refused.containsKey(member) ? refused.get(member).getMessage() : "";
+        RollcallException reason = refused.get(member);
+        return reason == null ? "" : String.valueOf(reason.getMessage());
     }
 
-    /** What is known once all that were missing were tried. */
-    Refusals after(Map<Member, RollcallException> refused, long latestPut, long now) {
+    /** Returns the refusals after all missing members have been tried. */
+    Refusals after(Map<Member, RollcallException> refused, long newestRevision, long now) {
+        if (refused.isEmpty()) {
+            return NONE;
+        }
         long start = reasons.keySet().containsAll(refused.keySet()) ? since : now;
-        long pause = Duration.ofMillis(250).toNanos() + (now - start) / 2;
-        return new Refusals(refused, start, now + Math.min(pause, LONGEST_PAUSE.toNanos()), latestPut);
+        long delay = FIRST_DELAY.toNanos() + (now - start) / 2;
+        return new Refusals(refused, start, now + Math.min(delay, LONGEST_DELAY.toNanos()), newestRevision);
     }
 
-    /** The same, to be tried again now where there was no room. */
+    /** Returns the refusals after members have left. Those that lacked room are due immediately. */
     Refusals afterDeparture(long now) {
-        return reasons.values().stream().anyMatch(AwsErrors::isNoRoom)
-                ? new Refusals(reasons, since, now, revision)
-                : this;
+        return lackRoom() ? new Refusals(reasons, since, now, revision) : this;
     }
 
-    /** Whether old members are to stay. Where there is no room, they have to leave first. @param wanted how many are to be there */
-    boolean leaveTooFew(int wanted, long now) {
+    boolean lackRoom() {
+        return reasons.values().stream().anyMatch(Capacity::isNoRoom);
+    }
+
+    /** Returns true if old members have to stay. A lack of room does not count, because then they have to leave first. */
+    boolean leaveTooFew(int desired, long now) {
         long refused = reasons.values().stream()
-                .filter(why -> !AwsErrors.isNoRoom(why))
+                .filter(reason -> !Capacity.isNoRoom(reason))
                 .count();
-        boolean isRecent = now - since < OLD_ONES_STAY.toNanos();
-        return refused > 0 && (isRecent ? (wanted - refused) * 2 < wanted : refused == wanted);
+        boolean isRecent = now - since < GRACE.toNanos();
+        return refused > 0 && (isRecent ? (desired - refused) * 2 < desired : refused == desired);
     }
 }

@@ -1,173 +1,194 @@
 package io.github.rollcall.lbmanager;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.annotations.SerializedName;
+import com.google.common.collect.Sets;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.api.MemberSnapshot;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.process.Status;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.TextTable;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Everything that is to be known about the load balancers, read once, for what is printed. Changes nothing. */
+/** Reads the keys and the load balancers once, for commands that only print. It changes nothing. */
+@NullMarked
 public final class Survey {
     /** The exit code of a plan that would change something. */
     public static final int SOMETHING = 2;
 
+    private static final int MOST_THREADS = 1_000;
+
     private final LoadBalancerApis apis;
     private final int concurrency;
     private final DesiredState desired;
-    private final String restored;
+    private final @Nullable String restored;
+    private final Map<LoadBalancerId, Set<Member>> managed;
+    private final Map<LoadBalancerId, Observation> observations = new ConcurrentSkipListMap<>();
+    private final AtomicInteger exitCode = new AtomicInteger();
 
-    private final Map<LoadBalancerId, LoadBalancerState> states = new TreeMap<>();
-    private final AtomicInteger worst = new AtomicInteger();
-
-    /** Reads. @throws RollcallException when etcd cannot be read; what AWS does not say is a part of the result */
+    /**
+     * Reads etcd and AWS. A failure of AWS becomes part of the result.
+     *
+     * @throws RollcallException if etcd cannot be read
+     */
     public Survey(EtcdConnection etcd, String configPath, ManagerOptions.LoadBalancers balancers) {
         apis = balancers.apis();
         concurrency = balancers.concurrency;
         desired = new DesiredState(configPath);
         PrefixWatcher watcher =
-                new PrefixWatcher(etcd, configPath + "/", Duration.ofMinutes(1), desired::apply, why -> {});
+                new PrefixWatcher(etcd, configPath + "/", Duration.ofMinutes(1), desired::apply, reason -> {});
         watcher.readOnce();
         ManagerStateStore store = new ManagerStateStore(etcd, configPath, UnaryOperator.identity());
         restored = EtcdRestoreGuard.reason(store.cluster(), watcher.state().cluster());
-        desired.balancers().forEach(id -> states.put(id, new LoadBalancerState(id)));
-        store.managed().forEach((id, owned) -> states.computeIfAbsent(id, LoadBalancerState::new).owned = owned);
+        managed = store.managed();
         inParallel(
-                states.values().stream()
-                        .collect(Collectors.groupingBy(state -> ReconcileLoop.lane(state.id)))
+                Sets.union(desired.balancers(), managed.keySet()).stream()
+                        .collect(Collectors.groupingBy(Lane::of, Collectors.toSet()))
                         .values(),
                 this::read);
-        // Where the keys are gone as well there is nothing to correct.
-        states.values().removeIf(state -> state.isMissing && !desired.hasKeys(state.id));
-        for (LoadBalancerState state : states.values()) {
-            failed(state.problem() == null ? ExitCode.OK : state.problem().exit());
-        }
-        failed(desired.malformedCount() == 0 ? ExitCode.OK : ExitCode.DATA);
+        // A load balancer that was deleted together with its keys needs no correction.
+        observations
+                .entrySet()
+                .removeIf(e -> e.getValue() instanceof Observation.Missing && !desired.hasKeys(e.getKey()));
+        observations.values().forEach(observation -> observation.problem().ifPresent(problem -> raise(problem.exit())));
+        raise(desired.malformedCount() == 0 ? ExitCode.OK : ExitCode.DATA);
     }
 
-    /** Deletes all keys, malformed ones too, unless it is a dry run. @return what was done, in a line */
+    /**
+     * Deletes all keys below the path, including malformed ones, without asking. {@link KeyPurge} also shows the consequences.
+     *
+     * @param dryRun true to count the keys instead of deleting them
+     * @return one line that states the result
+     */
     public static String purge(EtcdConnection etcd, String configPath, boolean dryRun) {
         String keys = configPath + "/";
         return (dryRun ? "would remove " + etcd.all(keys).size() : "removed " + etcd.deleteAll(keys)) + " keys below "
                 + configPath;
     }
 
-    private void failed(int exit) {
-        worst.accumulateAndGet(exit, Math::max);
+    private void raise(int exit) {
+        exitCode.accumulateAndGet(exit, Math::max);
     }
 
-    private void read(List<LoadBalancerState> group) {
+    private void read(Set<LoadBalancerId> lane) {
         try {
-            LoadBalancerState.read(group, apis::of, same -> {});
+            Observation.readAll(apis.of(lane.iterator().next()), lane, observations::put);
         } catch (RollcallException e) {
-            group.forEach(state -> state.offer(MemberSnapshot.failed(e), System.nanoTime()));
+            lane.forEach(id -> observations.putIfAbsent(id, new Observation.Failed(e)));
         }
     }
 
-    /** Prints what would be changed. @return {@link #SOMETHING}, or 0 when that is nothing; or for what could not be read */
+    /**
+     * Prints the changes that lbmanager would make under these rules.
+     *
+     * @return {@link #SOMETHING} if there are changes, 0 if there are none, or the exit code of the worst problem
+     */
     public int plan(ChangeRules rules, PrintStream out) {
-        for (LoadBalancerState state : states.values()) {
-            if (state.problem() != null) {
-                state.log.error(state.problem().getMessage());
-                continue;
-            }
-            MemberSnapshot snapshot = state.known();
-            ChangePlan plan = ChangePlan.of(
-                    snapshot.complete(desired.members(state.id).members()),
-                    snapshot.members(),
-                    state.owned,
-                    rules,
-                    rules.acceptReset() ? null : restored);
-            failed(plan.isEmpty() ? ExitCode.OK : SOMETHING);
-            print(out, state.id + ": register ", plan.register(), "");
-            print(out, state.id + ": deregister ", plan.deregister(), "");
-            print(out, state.id + ": hold back ", plan.heldBack(), ": " + plan.holdReason());
-        }
-        return worst.get();
+        return plan(new Planner(rules, Optional.empty()), out);
     }
 
-    private static void print(PrintStream out, String what, Set<Member> members, String why) {
-        if (!members.isEmpty()) {
-            out.println(what + ChangePlan.words(members) + why);
-        }
+    /**
+     * Prints the changes that lbmanager would make with these options, including changes of a TTL.
+     *
+     * @return {@link #SOMETHING} if there are changes, 0 if there are none, or the exit code of the worst problem
+     */
+    public int printPlan(ManagerOptions.Changes changes, PrintStream out) {
+        return plan(changes.planner(null), out);
     }
 
-    /** Prints who is to be where, who is, and their health. @return the exit code: 0, or for what could not be read */
-    public int status(PrintStream out, boolean asJson) {
-        inParallel(states.values(), state -> {
-            try {
-                state.readHealth(apis.of(state.id));
-            } catch (RollcallException e) {
-                failed(e.exit());
-                state.log.error("health not known: " + e.getMessage());
-            }
+    private int plan(Planner planner, PrintStream out) {
+        observations.forEach((id, observation) -> {
+            observation.problem().ifPresent(problem -> Log.of(id.toString()).error(problem.getMessage()));
+            observation.known().ifPresent(actual -> plan(planner, id, actual, out));
         });
-        List<Section> all = states.values().stream()
-                .map(state -> Section.of(state, desired.members(state.id)))
-                .toList();
-        if (asJson) {
-            GsonBuilder json = new GsonBuilder().disableHtmlEscaping().setPrettyPrinting();
-            out.print(json.create().toJson(all) + "\n");
-        } else {
-            TextTable table = new TextTable("LOAD BALANCER", "CLASS", "MEMBER", "KEY", "REGISTERED", "HEALTH");
-            all.forEach(section -> section.addTo(table));
-            out.print(table);
-        }
-        return worst.get();
+        return exitCode.get();
     }
 
-    /** A load balancer by the names that JSON has. @param problem why its members are not known, or null */
-    private record Section(
-            String loadBalancer, @SerializedName("class") String memberClass, String problem, List<Row> members) {
-        static Section of(LoadBalancerState state, DesiredMembers wanted) {
-            String memberClass = wanted.isEmpty() ? "-" : wanted.memberClass().word();
-            String problem = state.readable() == null ? state.problem().getMessage() : null;
-            List<Row> rows = ManagerStatus.subject(state, wanted).members().stream()
-                    .map(m -> m.health().isEmpty()
-                            ? new Row(m.name(), m.wanted(), m.present(), null, null)
-                            : new Row(m.name(), m.wanted(), m.present(), m.health(), m.why()))
-                    .toList();
-            return new Section(state.id.toString(), memberClass, problem, rows);
-        }
-
-        void addTo(TextTable table) {
-            if (problem != null || members.isEmpty()) {
-                table.row(loadBalancer, memberClass, "", "", "", problem == null ? "empty" : problem);
-                return;
-            }
-            for (Row row : members) {
-                String health = row.health == null ? "" : row.health + " " + row.description;
-                table.row(loadBalancer, memberClass, row.member, word(row.desired), word(row.registered), health);
-            }
-        }
-
-        private static String word(boolean is) {
-            return is ? "yes" : "no";
+    private void plan(Planner planner, LoadBalancerId id, Observation.Members actual, PrintStream out) {
+        DesiredMembers keys = desired.members(id);
+        ChangeRules rules = planner.rules();
+        ChangePlan plan = ChangePlan.of(
+                actual.complete(keys.members()),
+                actual.members(),
+                managed.getOrDefault(id, Set.of()),
+                rules,
+                rules.acceptReset() ? null : restored);
+        Set<Member> overflow = id.kind() == LoadBalancerId.Kind.ROUTE53
+                ? RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister())
+                        .overflow()
+                : Set.of();
+        Optional<Duration> ttl = planner.ttlToSet(actual, keys);
+        raise(plan.isEmpty() && ttl.isEmpty() ? ExitCode.OK : SOMETHING);
+        print(out, id + ": register ", Sets.difference(plan.register(), overflow), "");
+        print(out, id + ": deregister ", plan.deregister(), "");
+        print(out, id + ": hold back ", plan.heldBack(), ": " + plan.holdReason());
+        ttl.ifPresent(value -> out.println(id + ": set TTL " + Durations.format(value)));
+        if (!overflow.isEmpty()) {
+            RollcallException full = Capacity.recordSetIsFull();
+            Log.of(id.toString()).error(full.getMessage(), "members", ChangePlan.words(overflow));
+            raise(full.exit());
         }
     }
 
-    private record Row(String member, boolean desired, Boolean registered, String health, String description) {}
+    private static void print(PrintStream out, String action, Set<Member> members, String reason) {
+        if (!members.isEmpty()) {
+            out.println(action + ChangePlan.words(members) + reason);
+        }
+    }
 
-    private <T> void inParallel(Collection<T> subjects, Consumer<T> task) {
-        ForkJoinPool threads = new ForkJoinPool(Math.min(concurrency, 1_000));
-        threads.submit(() -> subjects.parallelStream().forEach(task)).join();
+    /**
+     * Prints the desired and the registered members of every load balancer, and their health.
+     *
+     * @param asJson true for JSON, false for a table
+     * @return 0, or the exit code of the worst problem
+     */
+    public int status(PrintStream out, boolean asJson) {
+        Map<LoadBalancerId, Status.Subject> subjects = new ConcurrentSkipListMap<>();
+        inParallel(List.copyOf(observations.entrySet()), entry -> {
+            LoadBalancerId id = entry.getKey();
+            Map<Member, MemberHealth> health =
+                    entry.getValue().known().map(actual -> health(id, actual)).orElse(Map.of());
+            subjects.put(
+                    id,
+                    LoadBalancerView.of(LoadBalancerSnapshot.of(id, entry.getValue()), desired.members(id), health));
+        });
+        StatusTable table = new StatusTable(List.copyOf(subjects.values()));
+        out.print(asJson ? table.json() : table.text());
+        return exitCode.get();
+    }
+
+    private Map<Member, MemberHealth> health(LoadBalancerId id, Observation.Members actual) {
+        try {
+            return HealthCache.read(apis.of(id), id, actual);
+        } catch (RollcallException e) {
+            raise(e.exit());
+            Log.of(id.toString()).error("cannot read the health of the members: " + e.getMessage());
+            return Map.of();
+        }
+    }
+
+    private <T> void inParallel(Collection<T> items, Consumer<T> task) {
+        ForkJoinPool threads = new ForkJoinPool(Math.min(concurrency, MOST_THREADS));
+        threads.submit(() -> items.parallelStream().forEach(task)).join();
         threads.shutdown();
     }
 }

@@ -38,6 +38,8 @@ public final class ReconcileQueue<K> {
     /** What is delayed, and its alarm: that of a delay which has ended early has no meaning any more. */
     private final Map<K, Object> delayed = new HashMap<>();
 
+    private volatile Runnable idleListener = () -> {};
+
     /** @param work returns after which time the same is to be worked on again, zero for at once, empty for not */
     public ReconcileQueue(
             int concurrency, Function<K, String> laneOf, Function<K, Optional<Duration>> work, Scheduler scheduler) {
@@ -60,6 +62,11 @@ public final class ReconcileQueue<K> {
         return added.isEmpty();
     }
 
+    /** Sets the listener that runs, on a worker's thread and without a lock, each time the queue has become idle. */
+    public void onIdle(Runnable listener) {
+        idleListener = listener;
+    }
+
     /** The same of one. */
     public synchronized boolean isIdle(K key) {
         return !added.containsKey(key);
@@ -79,6 +86,9 @@ public final class ReconcileQueue<K> {
             again = work.apply(key);
         } finally {
             done(key, again);
+            if (isIdle()) {
+                idleListener.run();
+            }
         }
     }
 

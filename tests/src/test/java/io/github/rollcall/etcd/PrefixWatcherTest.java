@@ -32,7 +32,7 @@ class PrefixWatcherTest extends PrefixWatcherScene {
     private static final ThrowingConsumer<String> IS_CHANGE =
             told -> assertThat(told).isEqualTo("changed");
     private static final ThrowingConsumer<String> IS_RESET =
-            told -> assertThat(told).startsWith("etcd is another one, or was restored: ");
+            told -> assertThat(told).startsWith("the etcd cluster was replaced or restored from a backup: ");
 
     // --- reading
 
@@ -316,7 +316,7 @@ class PrefixWatcherTest extends PrefixWatcherScene {
 
     @ParameterizedTest
     @CsvSource({
-        "a, 0, 'etcd is another one, or was restored: its cluster ... and its revision 3, and ... and 2 now'",
+        "a, 0, 'the etcd cluster was replaced or restored from a backup: its cluster ... and its revision 3, and ... and 2 now'",
         // Meanwhile it has overtaken, and only the keys are known to be older.
         "a, 9, etcd was restored from a backup: its keys are older than they were",
         // They are as many, and as old, as they were.
@@ -355,7 +355,7 @@ class PrefixWatcherTest extends PrefixWatcherScene {
         assertThat(told.inOrder)
                 .startsWith(
                         "changed",
-                        "etcd is another one, or was restored: its cluster ... and its revision 2, and ... and 1000000000 now");
+                        "the etcd cluster was replaced or restored from a backup: its cluster ... and its revision 2, and ... and 1000000000 now");
     }
 
     @Test

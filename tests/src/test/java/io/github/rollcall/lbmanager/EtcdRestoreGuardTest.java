@@ -68,7 +68,7 @@ class EtcdRestoreGuardTest {
     @Test
     void aRevisionThatGrewByMoreThanWritesCanExplainIsAReason() throws IOException {
         noted("1 " + (server.revision() - 1_000_000_000));
-        assertThat(started().reason()).startsWith("etcd is not the one that it was");
+        assertThat(started().reason()).startsWith("the etcd cluster was replaced or restored from a backup");
     }
 
     @Test
@@ -78,9 +78,9 @@ class EtcdRestoreGuardTest {
 
         for (int i = 0; i < 2; i++) {
             String log = InProcess.logOf(() -> assertThat(started().reason())
-                    .startsWith("etcd is not the one that it was")
+                    .startsWith("the etcd cluster was replaced or restored from a backup")
                     .endsWith("its cluster id was 1"));
-            assertThat(log).contains("removals are suspended; restart every copy with --accept-reset to resume");
+            assertThat(log).contains("removals are suspended; restart every replica with --accept-reset to resume");
         }
     }
 
@@ -169,6 +169,6 @@ class EtcdRestoreGuardTest {
         String log = InProcess.logOf(() -> assertThat(started().reason()).isNull());
 
         // One word is a cluster id that is another; its revision is not there.
-        assertThat(log).contains("cannot read etcd's earlier revision");
+        assertThat(log).contains("cannot read the saved etcd revision");
     }
 }

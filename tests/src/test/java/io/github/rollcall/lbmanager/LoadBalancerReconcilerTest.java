@@ -21,6 +21,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,7 +56,8 @@ class LoadBalancerReconcilerTest {
     private final ManualScheduler time = new ManualScheduler();
     private final ChangeHistory history = new ChangeHistory();
     private final InMemory aws = new InMemory();
-    private final LoadBalancerState state = new LoadBalancerState(web);
+    private final InstantSource clock = clockOf(time);
+    private final LoadBalancerState state = new LoadBalancerState(web, clock);
     private ChangeRules.Policy policy = ChangeRules.Policy.SYNC;
     private int minMembers;
     private Duration switchTimeout;
@@ -89,7 +91,9 @@ class LoadBalancerReconcilerTest {
 
         @Override
         public void members(Set<LoadBalancerId> ids, BiConsumer<LoadBalancerId, MemberSnapshot> each) {
-            ids.forEach(id -> each.accept(id, MemberSnapshot.of(Set.copyOf(shown.get()), null)));
+            if (members != null) {
+                ids.forEach(id -> each.accept(id, MemberSnapshot.of(Set.copyOf(shown.get()), null)));
+            }
         }
 
         @Override
@@ -165,21 +169,21 @@ class LoadBalancerReconcilerTest {
         }
     }
 
-    private void read() {
-        state.offer(aws.members == null ? null : MemberSnapshot.of(Set.copyOf(aws.members), null), System.nanoTime());
+    /** Returns a clock that follows the scheduler. */
+    static InstantSource clockOf(ManualScheduler time) {
+        long start = time.nanoTime();
+        return () -> Instant.parse("2026-01-01T00:00:00Z").plusNanos(time.nanoTime() - start);
     }
 
-    /** As the loop does, as long as something is to be done at once. @return when it goes on, or empty */
+    private void read() {
+        state.readFinished(state.readStarted(), Observation.read(aws, web));
+    }
+
+    /** Runs steps as the loop does, until one is not due immediately, and returns the delay until that step. */
     private Optional<Duration> reconcile() {
-        for (int i = 0; i < 10; i++) {
-            if (state.known() == null) {
-                read();
-            }
-            Optional<Duration> again = reconciler().reconcile(state, () -> keys.members(web));
-            if (again.isEmpty() && state.needsLastReading && !keys.hasKeys(web)) {
-                state.needsLastReading = false;
-                read();
-            } else if (again.isEmpty() || !again.get().isZero()) {
+        for (int i = 0; i < 20; i++) {
+            Optional<Duration> again = reconciler().reconcile(state);
+            if (again.isEmpty() || !again.get().isZero()) {
                 return again;
             }
         }
@@ -187,14 +191,15 @@ class LoadBalancerReconcilerTest {
     }
 
     private LoadBalancerReconciler reconciler() {
-        ChangeRules rules = new ChangeRules(policy, minMembers, "100%", switchTimeout, false);
-        return new LoadBalancerReconciler(rules, store, () -> restored, id -> aws, history, time);
+        Planner planner =
+                new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), Optional.empty());
+        return new LoadBalancerReconciler(keys, planner, () -> restored, store, id -> aws, history, time::nanoTime);
     }
 
     /** A loop that has registered these. */
     private ReconcileLoop loop(String... ids) {
-        ReconcileLoop loop = new ReconcileLoop(keys, reconciler(), 1);
-        loop.active = true;
+        ReconcileLoop loop = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        loop.resume(Map.of());
         put("multiple", ids);
         wake(loop);
         assertThat(aws.members).hasSize(ids.length);
@@ -202,12 +207,12 @@ class LoadBalancerReconcilerTest {
     }
 
     private void wake(ReconcileLoop loop) {
-        loop.wake(Set.of(web));
+        loop.keysChanged(Set.of(web));
         time.runAll();
     }
 
-    private static LoadBalancerState state(ReconcileLoop loop) {
-        return loop.states().iterator().next();
+    private static LoadBalancerSnapshot state(ReconcileLoop loop) {
+        return loop.snapshots().get(0);
     }
 
     private Duration delay() {
@@ -241,7 +246,7 @@ class LoadBalancerReconcilerTest {
         assertDone("i-1 i-2");
 
         assertThat(aws.changes).containsExactly("+i-1 i-2", "-i-9");
-        assertThat(state.isSettled()).isTrue();
+        assertThat(state.snapshot().isSettled()).isTrue();
     }
 
     @Test
@@ -271,10 +276,12 @@ class LoadBalancerReconcilerTest {
             time.pass(first);
             assertThat(delay()).isGreaterThan(first);
             time.pass(Duration.ofSeconds(2));
-            assertThat(state.isSettled()).as("it is late, and not reported").isFalse();
+            assertThat(state.snapshot().isSettled())
+                    .as("it is late, and not reported")
+                    .isFalse();
             reconcile();
-            assertThat(state.isSettled()).as("it is late").isTrue();
-            assertThat(state.problem().exit()).isEqualTo(ExitCode.TEMPORARY);
+            assertThat(state.snapshot().isSettled()).as("it is late").isTrue();
+            assertThat(state.snapshot().problem().orElseThrow().exit()).isEqualTo(ExitCode.TEMPORARY);
             aws.inService.add("i-2");
             assertDone("i-2");
         });
@@ -321,7 +328,7 @@ class LoadBalancerReconcilerTest {
     // --- what AWS refuses
 
     private Map<String, String> reasons() {
-        return state.refusals.reasons().entrySet().stream()
+        return state.snapshot().refusals().reasons().entrySet().stream()
                 .collect(
                         Collectors.toMap(e -> e.getKey().id(), e -> e.getValue().getMessage()));
     }
@@ -329,22 +336,22 @@ class LoadBalancerReconcilerTest {
     @Test
     void aRefusalIsLoggedOnceUntilItsReasonChanges() {
         put("multiple", "i-1", "i-2");
-        aws.refusals.put("i-2", "not taken by AWS: kein Gerät 'größe'");
+        aws.refusals.put("i-2", "not accepted by AWS: kein Gerät 'größe'");
 
         String log = InProcess.logOf(() -> {
             for (int i = 0; i < 5; i++) {
                 time.pass(delay());
                 assertThat(reasons()).isEqualTo(aws.refusals);
             }
-            aws.refusals.put("i-2", "not taken by AWS: in another VPC");
+            aws.refusals.put("i-2", "not accepted by AWS: in another VPC");
             reconcile();
             assertThat(reasons()).isEqualTo(aws.refusals);
         });
 
         assertThat(log.lines().filter(line -> line.contains("error")))
                 .containsExactly(
-                        "elb/us-east-1/web: error: not taken by AWS: kein Gerät 'größe'; retrying member=i-2",
-                        "elb/us-east-1/web: error: not taken by AWS: in another VPC; retrying member=i-2");
+                        "elb/us-east-1/web: error: not accepted by AWS: kein Gerät 'größe'; retrying member=i-2",
+                        "elb/us-east-1/web: error: not accepted by AWS: in another VPC; retrying member=i-2");
         assertThat(history.newestFirst()).as("on the page too").hasSize(3);
         assertThat(aws.now()).isEqualTo("i-1");
     }
@@ -352,7 +359,7 @@ class LoadBalancerReconcilerTest {
     @Test
     void aRefusedMemberIsTriedAtOnceWhenItsKeyIsPutAgain() {
         put("multiple", "i-1");
-        aws.refusals.put("i-1", "not taken by AWS");
+        aws.refusals.put("i-1", "not accepted by AWS");
         reconcile();
         assertThat(reconcile()).isPresent();
         assertThat(aws.changes).hasSize(1);
@@ -367,7 +374,7 @@ class LoadBalancerReconcilerTest {
     @Test
     void refusalsAreRetriedEverMoreRarelyUpToFiveMinutes() {
         put("multiple", "i-1");
-        aws.refusals.put("i-1", "not taken by AWS: terminated");
+        aws.refusals.put("i-1", "not accepted by AWS: terminated");
 
         List<Duration> delays = IntStream.range(0, 40)
                 .mapToObj(i -> {
@@ -382,22 +389,22 @@ class LoadBalancerReconcilerTest {
         assertThat(delays).anyMatch(delay -> delay.compareTo(Duration.ofMinutes(1)) > 0);
 
         put("multiple", "i-2");
-        aws.refusals.put("i-2", "not taken by AWS: pending");
+        aws.refusals.put("i-2", "not accepted by AWS: pending");
         assertThat(delay()).as("of a new one").isLessThanOrEqualTo(Duration.ofSeconds(1));
     }
 
     @Test
     void itIsShownWhenARefusedMemberIsTriedAgain() {
         ReconcileLoop loop = loop("i-1");
-        aws.refusals.put("i-2", "not taken by AWS: pending");
+        aws.refusals.put("i-2", "not accepted by AWS: pending");
         put("multiple", "i-2");
         wake(loop);
-        assertThat(state(loop).retryAt).isNotNull();
+        assertThat(state(loop).retryAt()).isPresent();
 
         aws.refusals.clear();
         time.pass(Duration.ofMinutes(1));
         assertThat(aws.now()).isEqualTo("i-1 i-2");
-        assertThat(state(loop).retryAt).isNull();
+        assertThat(state(loop).retryAt()).isEmpty();
     }
 
     @Test
@@ -419,7 +426,7 @@ class LoadBalancerReconcilerTest {
         reconcile();
         delete("i-1");
         put("multiple", "i-4");
-        aws.refusals.put("i-4", "not taken by AWS: pending");
+        aws.refusals.put("i-4", "not accepted by AWS: pending");
         aws.before = () -> {
             aws.before = () -> {};
             put("multiple", "i-1");
@@ -433,7 +440,7 @@ class LoadBalancerReconcilerTest {
     @Test
     void aPutOfOtherMembersDelaysNoRetry() {
         put("multiple", "i-1");
-        aws.refusals.put("i-1", "not taken by AWS: pending");
+        aws.refusals.put("i-1", "not accepted by AWS: pending");
         Duration first = delay();
 
         for (int i = 0; i < 20; i++) {
@@ -473,7 +480,7 @@ class LoadBalancerReconcilerTest {
         put("multiple", "i-1", "i-2", "i-3", "i-4");
         reconcile();
         for (String id : List.of("i-5", "i-6", "i-7")) {
-            aws.refusals.put(id, "not taken by AWS: pending");
+            aws.refusals.put(id, "not accepted by AWS: pending");
             put("multiple", id);
         }
         delete("i-1", "i-2", "i-3");
@@ -487,7 +494,7 @@ class LoadBalancerReconcilerTest {
     @Test
     void aHostLeavesAtOnceAlthoughAnotherOneIsRefused() {
         put("multiple", "i-1", "i-2", "i-3");
-        aws.refusals.put("i-3", "not taken by AWS: terminated");
+        aws.refusals.put("i-3", "not accepted by AWS: terminated");
         reconcile();
 
         delete("i-2");
@@ -497,7 +504,9 @@ class LoadBalancerReconcilerTest {
 
         delete("i-3");
         assertDone("i-1");
-        assertThat(state.problem()).as("without a key it is forgotten").isNull();
+        assertThat(state.snapshot().problem())
+                .as("without a key it is forgotten")
+                .isEmpty();
         assertThat(reasons()).isEmpty();
     }
 
@@ -510,6 +519,54 @@ class LoadBalancerReconcilerTest {
         delete("i-1", "i-2");
 
         assertDone("i-3 i-4");
+    }
+
+    @Test
+    void aGuardKeepsOldMembersAlsoIfThereIsNoRoom() {
+        minMembers = 1;
+        put("multiple", "i-1", "i-2");
+        reconcile();
+        aws.room = 2;
+        put("multiple", "i-3", "i-4");
+        delete("i-1", "i-2");
+
+        reconcile();
+
+        assertThat(aws.now()).isEqualTo("i-1 i-2");
+        assertThat(state.snapshot().plan().holdReason()).contains("--min-members");
+    }
+
+    @Test
+    void aSwitchOverWithoutRoomFreesOnlyOnePlace() {
+        switchTimeout = Duration.ofMinutes(1);
+        put("multiple", "i-1", "i-2", "i-3");
+        reconcile();
+        aws.room = 3;
+        put("single", "i-4");
+
+        assertThat(reconcile()).isPresent();
+        assertThat(aws.now()).isEqualTo("i-2 i-3 i-4");
+
+        aws.inService.add("i-4");
+        assertDone("i-4");
+    }
+
+    @Test
+    void aResyncWithoutDifferencesQueuesNothing() {
+        ReconcileLoop loop = loop("i-1");
+        Instant before = state(loop).lastSuccess();
+        time.pass(Duration.ofMinutes(1));
+
+        loop.resync();
+        time.runOne();
+
+        assertThat(time.waiting()).isZero();
+        assertThat(state(loop).lastSuccess()).isAfter(before);
+
+        aws.members.clear();
+        loop.resync();
+        time.runAll();
+        assertThat(aws.now()).isEqualTo("i-1");
     }
 
     @Test
@@ -546,11 +603,11 @@ class LoadBalancerReconcilerTest {
         replaceByOneThatIsRefused();
 
         assertThat(aws.now()).isEqualTo("i-1 i-9");
-        assertThat(state.plan.holdReason()).contains("--min-members");
+        assertThat(state.snapshot().plan().holdReason()).contains("--min-members");
     }
 
     private void replaceByOneThatIsRefused() {
-        aws.refusals.put("i-2", "not taken by AWS: terminated");
+        aws.refusals.put("i-2", "not accepted by AWS: terminated");
         put("multiple", "i-2");
         delete("i-1");
         reconcile();
@@ -562,7 +619,7 @@ class LoadBalancerReconcilerTest {
     void whatIsHeldBackForARefusedMemberIsLoggedOnce() {
         put("single", "i-1");
         reconcile();
-        aws.refusals.put("i-2", "not taken by AWS: terminated");
+        aws.refusals.put("i-2", "not accepted by AWS: terminated");
         put("single", "i-2");
 
         String log = InProcess.logOf(() -> {
@@ -585,7 +642,7 @@ class LoadBalancerReconcilerTest {
 
         assertDone("");
 
-        assertThat(state.isManaged).isFalse();
+        assertThat(state.snapshot().isManaged()).isFalse();
         assertThat(store.managed()).isEmpty();
     }
 
@@ -595,7 +652,7 @@ class LoadBalancerReconcilerTest {
         aws.members.add(new Member("i-9", null));
         aws.before = () -> {
             delete("i-2");
-            loop.wake(Set.of(web));
+            loop.keysChanged(Set.of(web));
         };
         delete("i-1");
         wake(loop);
@@ -612,9 +669,10 @@ class LoadBalancerReconcilerTest {
             Set<Member> read = Set.copyOf(aws.members);
             aws.members.add(new Member("i-9", null));
             delete("i-1");
+            loop.keysChanged(Set.of(web));
             return read;
         };
-        loop.readAll(false);
+        loop.resync();
         time.runAll();
 
         assertThat(aws.now()).isEmpty();
@@ -643,7 +701,7 @@ class LoadBalancerReconcilerTest {
         wake(loop);
         assertThat(store.managed()).isEmpty();
 
-        loop.readAll(false);
+        loop.resync();
         time.runAll();
         put("multiple", "i-1");
         wake(loop);
@@ -651,12 +709,12 @@ class LoadBalancerReconcilerTest {
 
         delete("i-1");
         wake(loop);
-        state(loop).lastSuccess = Instant.now().minusSeconds(9);
-        loop.forgetOld();
-        assertThat(loop.states()).hasSize(1);
-        state(loop).lastSuccess = Instant.now().minusSeconds(11);
-        loop.forgetOld();
-        assertThat(loop.states()).as("forgotten").isEmpty();
+        time.pass(Duration.ofSeconds(9));
+        loop.forgetReleased();
+        assertThat(loop.snapshots()).hasSize(1);
+        time.pass(Duration.ofSeconds(2));
+        loop.forgetReleased();
+        assertThat(loop.snapshots()).as("forgotten").isEmpty();
     }
 
     @Test
@@ -681,7 +739,7 @@ class LoadBalancerReconcilerTest {
         delete("i-1");
 
         assertDone("i-1");
-        assertThat(state.isManaged).isFalse();
+        assertThat(state.snapshot().isManaged()).isFalse();
     }
 
     @Test
@@ -704,7 +762,7 @@ class LoadBalancerReconcilerTest {
         reconcile();
         delete("i-1");
         RollcallException rejected = new RollcallException(ExitCode.CONFIG, "rejected by AWS", new IOException());
-        state.offer(MemberSnapshot.failed(rejected), System.nanoTime());
+        state.readFinished(state.readStarted(), new Observation.Failed(rejected));
 
         assertThatThrownBy(this::reconcile).isSameAs(rejected);
         assertThat(store.managed()).isNotEmpty();
@@ -729,7 +787,7 @@ class LoadBalancerReconcilerTest {
     @Test
     void whoWasRefusedAndThenAddedByAnotherClientIsNotOwned() {
         policy = ChangeRules.Policy.OWNED;
-        aws.refusals.put("i-1", "not taken by AWS: pending");
+        aws.refusals.put("i-1", "not accepted by AWS: pending");
         put("multiple", "i-1");
         reconcile();
         aws.members.add(new Member("i-1", null));

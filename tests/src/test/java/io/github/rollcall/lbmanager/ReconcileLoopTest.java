@@ -11,9 +11,10 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,8 +26,23 @@ class ReconcileLoopTest {
     private final LoadBalancerId web = new LoadBalancerId(LoadBalancerId.Kind.ELB, "us-east-1", "web");
     private final ManualScheduler time = new ManualScheduler();
     private final DesiredState keys = new DesiredState("/path");
+    private final InstantSource clock = LoadBalancerReconcilerTest.clockOf(time);
+    private final ChangeHistory history = new ChangeHistory();
+    private final Planner planner =
+            new Planner(new ChangeRules(ChangeRules.Policy.SYNC, 0, "100%", null, false), Optional.empty());
+    private final Aws aws = new Aws();
+    // No test makes a change that is recorded in etcd, so there is no store.
     private final ReconcileLoop loop = new ReconcileLoop(
-            keys, new LoadBalancerReconciler(null, null, null, id -> new Aws(), new ChangeHistory(), time), 1);
+            keys,
+            new LoadBalancerReconciler(keys, planner, () -> "suspended", null, id -> aws, history, time::nanoTime),
+            id -> aws,
+            history,
+            1,
+            time,
+            clock);
+    private final ManagerStatus status =
+            new ManagerStatus(loop, keys, new HealthCache(id -> aws, Duration.ofMinutes(1), time, clock), history);
+    private int healthCalls;
     private int calls;
     private int failures;
     private boolean missing;
@@ -34,6 +50,12 @@ class ReconcileLoopTest {
     private Runnable meanwhile = () -> {};
 
     private final class Aws extends LoadBalancerReconcilerTest.InMemory {
+        @Override
+        public List<MemberHealth> health() {
+            healthCalls++;
+            return super.health();
+        }
+
         @Override
         public void members(Set<LoadBalancerId> ids, BiConsumer<LoadBalancerId, MemberSnapshot> each) {
             calls++;
@@ -48,37 +70,49 @@ class ReconcileLoopTest {
     }
 
     private void key(long revision) {
-        loop.wake(keys.apply(Map.of("/path/" + web + "/multiple/i-1", revision)));
+        loop.keysChanged(keys.apply(Map.of("/path/" + web + "/multiple/i-1", revision)));
     }
 
-    private LoadBalancerState state() {
-        return loop.states().iterator().next();
+    private LoadBalancerSnapshot state() {
+        return loop.snapshots().get(0);
+    }
+
+    /** Starts the loop with one managed load balancer that matches its key. */
+    private void lead() {
+        aws.members.add(new Member("i-1", null));
+        key(1);
+        loop.resume(Map.of(web, Set.of()));
+        time.runAll();
+    }
+
+    private Status status() {
+        return status.read(new Leadership.Standalone(), null, null);
     }
 
     @Test
     void whatCannotBeReadIsReadAgainUntilItsKeysAreGone() {
         failures = Integer.MAX_VALUE;
-        loop.active = true;
+        loop.resume(Map.of());
         key(1);
         time.pass(Duration.ofMinutes(1));
-        assertThat(state().problem()).hasMessage("for a test");
+        assertThat(state().problem().orElseThrow()).hasMessage("for a test");
         assertThat(calls).isGreaterThan(2);
 
         key(PrefixWatcher.DELETED);
         int before = calls;
         time.pass(Duration.ofMinutes(1));
-        loop.forgetOld();
-        loop.readAll(false);
+        loop.forgetReleased();
+        loop.resync();
         time.pass(Duration.ofMinutes(1));
 
-        assertThat(loop.states()).isEmpty();
+        assertThat(loop.snapshots()).isEmpty();
         assertThat(calls).isEqualTo(before);
     }
 
     @Test
     void aKeyThatComesBackAfterAFailureIsActedOnAtOnce() {
         failures = 2;
-        loop.active = true;
+        loop.resume(Map.of());
         key(1);
         time.runAll();
         key(PrefixWatcher.DELETED);
@@ -91,19 +125,10 @@ class ReconcileLoopTest {
     }
 
     @Test
-    void aKeyThatIsPutWhileItsLoadBalancerIsForgottenCounts() {
-        keys.apply(Map.of("/path/" + web + "/multiple/i-1", 1L));
-
-        loop.forgetOld();
-
-        assertThat(loop.states()).hasSize(1);
-    }
-
-    @Test
     void whatTheOperatorHasToCorrectIsTriedEverMoreRarely() {
         failures = Integer.MAX_VALUE;
         exit = ExitCode.CONFIG;
-        loop.active = true;
+        loop.resume(Map.of());
         key(1);
         time.pass(Duration.ofHours(2));
 
@@ -111,172 +136,159 @@ class ReconcileLoopTest {
     }
 
     @Test
-    void aReadingThatFailsIsRepeatedUntilItWorksOrThereAreNoKeys() {
-        failures = 3;
-        key(1);
-        time.runAll();
-        loop.active = true;
-        // Nothing is changed by what is read at last.
-        meanwhile = () -> loop.active = calls <= failures;
-        loop.readAll(false);
-        time.runAll();
-        assertThat(loop.problems()).hasSize(1);
-        time.pass(Duration.ofMinutes(1));
-        assertThat(loop.problems()).isEmpty();
-        assertThat(calls).isEqualTo(4);
-        assertThat(state().failures).as("for the metric").hasValue(3);
-
-        failures = Integer.MAX_VALUE;
-        loop.active = true;
-        loop.readAll(false);
-        time.pass(Duration.ofMinutes(1));
-        assertThat(loop.problems()).hasSize(1);
-        key(PrefixWatcher.DELETED);
-        time.pass(Duration.ofMinutes(1));
-        assertThat(loop.problems()).isEmpty();
-    }
-
-    @Test
     void aCopyThatDoesNotLeadAnyMoreStopsAskingAws() {
         failures = Integer.MAX_VALUE;
-        loop.active = true;
+        loop.resume(Map.of());
         key(1);
-        loop.readAll(false);
+        loop.resync();
         time.pass(Duration.ofMinutes(1));
-        loop.active = false;
+        loop.pause();
         time.pass(Duration.ofMinutes(1));
         int before = calls;
         time.pass(Duration.ofMinutes(10));
 
         assertThat(calls).isEqualTo(before);
-        assertThat(new ManagerStatus(loop, keys, null, null, null, null, new ChangeHistory())
-                        .read("stands by", null)
-                        .notices())
-                .isEmpty();
-        assertThat(loop.problems()).isNotEmpty();
+        assertThat(status().notices()).isEmpty();
+        assertThat(loop.readProblems()).isNotEmpty();
         key(PrefixWatcher.DELETED);
-        loop.forgetOld();
-        assertThat(loop.problems()).as("without keys").isEmpty();
-    }
-
-    @Test
-    void whatLosesItsKeysWhileThisCopyStandsByIsForgotten() {
-        key(1);
-        // It has led before.
-        state().isManaged = true;
-        loop.forgetOld();
-        assertThat(loop.states()).hasSize(1);
-        key(PrefixWatcher.DELETED);
-        time.runAll();
-
-        loop.forgetOld();
-
-        assertThat(loop.states()).isEmpty();
-    }
-
-    @Test
-    void whatIsChangedWhileItIsReadIsNotKnownByThat() {
-        key(1);
-        meanwhile = () -> state().assume(null);
-        loop.readAll(false);
-        time.runAll();
-        assertThat(state().known()).isNull();
-
-        meanwhile = () -> {};
-        loop.readAll(false);
-        time.runAll();
-        assertThat(state().known()).isNotNull();
-    }
-
-    @Test
-    void aLongReadingThatDidNotFindItDoesNotCountAfterANewerOne() {
-        key(1);
-        meanwhile = () -> {
-            meanwhile = () -> {};
-            state().read(id -> new Aws());
-            missing = true;
-        };
-        loop.readAll(false);
-        time.runAll();
-
-        assertThat(calls).isEqualTo(2);
-        assertThat(state().isMissing).isFalse();
-        assertThat(state().readable()).isNotNull();
-    }
-
-    @Test
-    void aReadingIsNotRepeatedWhereItTakesLongerThanAResync() {
-        key(1);
-        loop.readAll(false);
-        time.runAll();
-        meanwhile = () -> {
-            meanwhile = () -> {};
-            loop.readAll(false);
-        };
-        loop.readAll(false);
-        time.runAll();
-
-        assertThat(calls).isEqualTo(2);
-
-        meanwhile = () -> {
-            meanwhile = () -> {};
-            loop.readAll(true);
-        };
-        loop.readAll(false);
-        time.runAll();
-        assertThat(calls).as("after an election it is").isEqualTo(4);
-    }
-
-    @Test
-    void healthIsReadNoMoreOftenThanEveryResync() {
-        loop.active = true;
-        loop.include(Set.of(web));
-        ReconcileQueue<LoadBalancerState> health = new ReconcileQueue<>(
-                1,
-                state -> "",
-                state -> {
-                    calls++;
-                    state.readHealth(new Aws());
-                    return Optional.empty();
-                },
-                time);
-        ManagerStatus status =
-                new ManagerStatus(loop, keys, null, null, health, Duration.ofMinutes(1), new ChangeHistory());
-        for (int i = 0; i < 2; i++) {
-            status.read("leads", null);
-            time.runAll();
-        }
-
-        assertThat(calls).isOne();
+        loop.forgetReleased();
+        assertThat(loop.readProblems()).as("without keys").isEmpty();
     }
 
     @Test
     void whileAwsThrottlesKeysDoNotCutItsRetryShort() {
         failures = 1;
-        loop.active = true;
+        loop.resume(Map.of());
         key(1);
         time.runAll();
         key(2);
         time.runAll();
         assertThat(calls).isOne();
 
-        state().outage.failed(new RollcallException(ExitCode.TEMPORARY, "throttled"));
         key(3);
         assertThat(time.waiting()).isZero();
     }
 
     @Test
-    void aCopyThatStandsByDoesNotShowWhatItKnewWhileItLed() {
-        key(1);
-        Member member = new Member("i-1", null);
-        state().assume(MemberSnapshot.of(Set.of(member), null));
-        state().health = Map.of(member, new MemberHealth(member, MemberHealth.State.IN_SERVICE, "", ""));
+    void aFailedReadIsRepeatedUntilItWorksOrThereAreNoKeys() {
+        failures = 3;
+        lead();
+        assertThat(status().notices()).extracting(Status.Notice::text).containsExactly("elb/us-east-1: for a test");
+        time.pass(Duration.ofMinutes(1));
+        assertThat(loop.readProblems()).isEmpty();
+        assertThat(calls).isEqualTo(4);
+        assertThat(state().failures()).as("for the metric").isEqualTo(3);
 
-        Status status =
-                new ManagerStatus(loop, keys, null, null, null, null, new ChangeHistory()).read("stands by", null);
+        failures = Integer.MAX_VALUE;
+        loop.resume(Map.of());
+        time.pass(Duration.ofMinutes(1));
+        assertThat(loop.readProblems()).hasSize(1);
+        key(PrefixWatcher.DELETED);
+        time.pass(Duration.ofMinutes(1));
+        assertThat(loop.readProblems()).isEmpty();
+    }
 
-        Status.Member shown = status.subjects().get(0).members().get(0);
+    @Test
+    void aStandbyForgetsALoadBalancerThatLosesItsKeys() {
+        lead();
+        loop.pause();
+        time.pass(Duration.ofMinutes(1));
+        loop.forgetReleased();
+        assertThat(loop.snapshots()).hasSize(1);
+
+        key(PrefixWatcher.DELETED);
+        loop.forgetReleased();
+
+        assertThat(loop.snapshots()).isEmpty();
+    }
+
+    @Test
+    void aReadThatBeganBeforeAChangeIsDiscarded() {
+        LoadBalancerState state = new LoadBalancerState(web, clock);
+        Observation.Members changed = new Observation.Members(Set.of(new Member("i-1", null)), null, Set.of());
+        LoadBalancerState.Ticket ticket = state.readStarted();
+
+        state.changed(changed);
+        state.readFinished(ticket, new Observation.Members(Set.of(), null, Set.of()));
+
+        assertThat(state.snapshot().observation()).isEqualTo(changed);
+    }
+
+    @Test
+    void aSlowReadDoesNotOverrideANewerOne() {
+        LoadBalancerState state = new LoadBalancerState(web, clock);
+        LoadBalancerState.Ticket slow = state.readStarted();
+
+        state.readFinished(state.readStarted(), Observation.read(aws, web));
+        state.readFinished(slow, new Observation.Missing(web));
+
+        assertThat(state.snapshot().observation()).isInstanceOf(Observation.Members.class);
+    }
+
+    @Test
+    void aReadThatOutlastsAResyncIsRepeatedOnlyAfterAnElection() {
+        lead();
+        meanwhile = () -> {
+            meanwhile = () -> {};
+            loop.resync();
+        };
+        loop.resync();
+        time.runAll();
+        assertThat(calls).isEqualTo(2);
+
+        meanwhile = () -> {
+            meanwhile = () -> {};
+            missing = true;
+            loop.resume(Map.of(web, Set.of()));
+        };
+        loop.resync();
+        time.runOne();
+        assertThat(state().observation()).as("the result predates the election").isEqualTo(new Observation.Unread());
+        missing = false;
+        time.runAll();
+        assertThat(state().observation()).isInstanceOf(Observation.Members.class);
+    }
+
+    @Test
+    void healthIsReadAtMostOncePerResyncAndThenExpires() {
+        lead();
+        for (int i = 0; i < 2; i++) {
+            status();
+            time.runAll();
+        }
+        assertThat(healthCalls).isOne();
+        assertThat(status().subjects().get(0).members().get(0).health()).isEqualTo("out of service");
+
+        time.pass(Duration.ofMinutes(3));
+
+        assertThat(status().subjects().get(0).members().get(0).health()).isEmpty();
+    }
+
+    @Test
+    void aStandbyDoesNotShowWhatItKnewAsTheLeader() {
+        lead();
+        status();
+        time.runAll();
+
+        loop.pause();
+
+        Status.Member shown = status().subjects().get(0).members().get(0);
         assertThat(shown.present()).isNull();
         assertThat(shown.health()).isEmpty();
+    }
+
+    @Test
+    void aStopWaitsForTheStepInProgressAndIsFinal() {
+        loop.resume(Map.of());
+        failures = 1;
+        key(1);
+        meanwhile = () -> assertThat(loop.stop()).isNotDone();
+
+        time.runAll();
+
+        assertThat(calls).isOne();
+        assertThat(loop.stop()).isDone();
+        loop.resume(Map.of());
+        assertThat(loop.isActive()).isFalse();
     }
 }

@@ -70,15 +70,15 @@ class LbManagerFaultsTest extends LbManagerScene {
         etcd.startAgain();
         put("multiple", ids[2]);
 
-        run.says("etcd is another one, or was restored", 1);
-        run.says("removals are suspended; restart every copy with --accept-reset to resume");
+        run.says("the etcd cluster was replaced or restored from a backup", 1);
+        run.says("removals are suspended; restart every replica with --accept-reset to resume");
         awaitMembers(ids);
-        run.says("held back: etcd is another one");
+        run.says("held back: the etcd cluster was replaced or restored from a backup");
         assertThat(deregistrations()).isZero();
 
         run.signal("TERM").exit();
         Run again = manager();
-        again.says("held back: etcd is not the one that it was");
+        again.says("held back: the etcd cluster was replaced or restored from a backup");
         assertThat(moto.members(web)).containsExactlyInAnyOrder(ids);
         again.signal("TERM").exit();
 
@@ -102,8 +102,8 @@ class LbManagerFaultsTest extends LbManagerScene {
         Run again = closedAfterwards(
                 lbmanager().env("STATE_DIRECTORY", folder.toString()).start());
 
-        again.says("removals are suspended; restart every copy with --accept-reset to resume");
-        again.says("held back: etcd is not the one that it was", 1);
+        again.says("removals are suspended; restart every replica with --accept-reset to resume");
+        again.says("held back: the etcd cluster was replaced or restored from a backup", 1);
         assertThat(moto.members(web)).containsExactlyInAnyOrder(ids);
         again.signal("TERM").exit();
         closedAfterwards(lbmanager("--accept-reset")
@@ -265,7 +265,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         moto.elb.deleteLoadBalancer(r -> r.loadBalancerName(web));
         delete(elb(web, "multiple", id));
 
-        run.says("no longer managed: does not exist any more");
+        run.says("no longer managed: it no longer exists");
         await().until(() -> etcd.all(MANAGED).isEmpty());
     }
 

@@ -140,7 +140,7 @@ class LbManagerHaTest extends LbManagerScene {
             put("multiple", id);
 
             awaitMembers(id);
-            assertThat(first.count("letting another one lead")).isEqualTo(1);
+            assertThat(first.count("stepping down so that another can lead")).isEqualTo(1);
             end(first);
         }
     }
@@ -152,11 +152,11 @@ class LbManagerHaTest extends LbManagerScene {
         InProcess.Run only =
                 started("--ha", "--ttl", "3s", "--resync", "200ms", "--aws-retries", "0", "-v", "--log-format", "json");
 
-        only.says("this copy cannot read AWS", 2);
+        only.says("this replica cannot read AWS", 2);
 
         List<Instant> times = only.err()
                 .lines()
-                .filter(line -> line.contains("\"event\":\"leads\"") || line.contains("this copy cannot read AWS"))
+                .filter(line -> line.contains("\"event\":\"leads\"") || line.contains("this replica cannot read AWS"))
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .map(line -> Instant.parse(line.get("time").getAsString()))
                 .toList();

@@ -36,7 +36,7 @@ class LbManagerStatusTest extends LbManagerScene {
         put("multiple", ids);
         aws.error("RegisterInstancesWithLoadBalancer", AwsProxy.ALWAYS, 400, "InvalidInstance", "kein Gerät " + ids[1]);
         serving("--http", "127.0.0.1:" + port).says("member=" + ids[1]);
-        String why = "not taken by AWS: kein Gerät " + ids[1] + " (InvalidInstance)";
+        String why = "not accepted by AWS: kein Gerät " + ids[1] + " (InvalidInstance)";
         await().untilAsserted(() -> assertThat(get(port, "/status.json").body()).contains("\"why\": \"" + why));
     }
 

@@ -272,7 +272,7 @@ class LbManagerTest extends LbManagerScene {
 
         aws.error("RegisterInstancesWithLoadBalancer", AwsProxy.ALWAYS, 400, "InvalidInstance", "Could not find it");
         put("single", ids[1]);
-        run.says("error: not taken by AWS: Could not find it (InvalidInstance)");
+        run.says("error: not accepted by AWS: Could not find it (InvalidInstance)");
         run.says("held back: AWS refuses new members, and too few would be left");
         assertThat(moto.members(web)).containsExactly(ids[0]);
 
@@ -675,7 +675,7 @@ class LbManagerTest extends LbManagerScene {
         etcd.freeze();
         Run run = started("--http", "127.0.0.1:" + port).says("listening");
         assertThat(get(port, "/readyz").statusCode()).isEqualTo(503);
-        assertThat(get(port, "/readyz").body()).isEqualTo("the keys are not read yet\n");
+        assertThat(get(port, "/readyz").body()).isEqualTo("the keys have not been read yet\n");
 
         etcd.thaw();
         run.says("lbmanager: ready");
@@ -707,10 +707,10 @@ class LbManagerTest extends LbManagerScene {
 
         etcd.freeze();
 
-        await().untilAsserted(() -> assertThat(get(port, "/readyz").body()).startsWith("etcd has been silent for"));
+        await().untilAsserted(() -> assertThat(get(port, "/readyz").body()).startsWith("etcd has not responded for"));
         // As another copy does, by a key that this one does not know.
         moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(ids[1])));
-        run.says("held back: etcd has been silent for too long");
+        run.says("held back: etcd has not responded for two resync intervals");
         assertThat(moto.members(web)).containsExactlyInAnyOrder(ids);
         etcd.thaw();
         awaitMembers(ids[0]);

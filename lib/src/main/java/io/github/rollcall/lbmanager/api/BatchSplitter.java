@@ -42,7 +42,7 @@ public final class BatchSplitter {
             return true;
         } catch (RollcallException f) {
             List<Member> named = batch.stream().filter(item -> names(f, item)).toList();
-            if (named.isEmpty() && !AwsErrors.isAboutMembers(f)) {
+            if (named.isEmpty() && !AwsErrors.isAboutMembers(f) && !Capacity.isNoRoom(f)) {
                 throw f;
             }
             if (batch.size() == 1) {
@@ -54,7 +54,7 @@ public final class BatchSplitter {
             List<Member> first = new ArrayList<>(batch);
             first.removeAll(last);
             boolean isFirstIn = send(first, call, refused);
-            if (!isFirstIn && AwsErrors.isNoRoom(f)) {
+            if (!isFirstIn && Capacity.isNoRoom(f)) {
                 // What did not find room a moment ago will not now.
                 last.forEach(item -> refused.put(item, f));
                 return false;

@@ -1,44 +1,75 @@
 package io.github.rollcall.lbmanager.api;
 
-import com.google.common.util.concurrent.RateLimiter;
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.route53.Route53Client;
 
-/** Load balancers of every kind and region, each region called at a rate of its own. Thread-safe. */
+/** Provides the API for load balancers of every type and region. Each region has its own request rate. It is thread-safe. */
+@NullMarked
 public final class LoadBalancerApis {
-    /** "Route 53 API requests" in its quotas: five a second an account. */
+    /** Route 53 allows an account five requests per second. */
     private static final double ROUTE53_RATE = 5;
+    /** "Request throttling for the Elastic Load Balancing API" documents a bucket of 40 requests that refills at 10 per second. */
+    private static final double BURST_SECONDS = 4;
 
     private final AwsClients aws;
     private final double rate;
     private final Runnable requireLeader;
-    private final CallGuard ofRoute53;
+    private final Duration dnsTtl;
+    private final CallGuard route53Guard;
     private final Map<String, CallGuard> guards = new ConcurrentHashMap<>();
-    private final Map<String, LoadBalancerApi> balancers = new ConcurrentHashMap<>();
+    private final Map<String, LoadBalancerApi> apis = new ConcurrentHashMap<>();
 
-    /** @param rate calls a second and region, more than 0 @param requireLeader throws where nothing may be changed */
+    /**
+     * Creates APIs that write DNS records with {@link DnsApi#DEFAULT_TTL}.
+     *
+     * @param rate the requests per second and region, greater than 0
+     * @param requireLeader throws if nothing may be changed
+     */
     public LoadBalancerApis(AwsClients aws, double rate, Runnable requireLeader) {
+        this(aws, rate, requireLeader, DnsApi.DEFAULT_TTL);
+    }
+
+    /**
+     * Creates the APIs. No request is made yet.
+     *
+     * @param rate the requests per second and region, greater than 0
+     * @param requireLeader throws if nothing may be changed
+     * @param dnsTtl the TTL of the record sets that are written, in whole seconds
+     */
+    public LoadBalancerApis(AwsClients aws, double rate, Runnable requireLeader, Duration dnsTtl) {
         this.aws = aws;
         this.rate = rate;
         this.requireLeader = requireLeader;
-        ofRoute53 = new CallGuard(RateLimiter.create(Math.min(rate, ROUTE53_RATE)), requireLeader);
+        this.dnsTtl = dnsTtl;
+        double route53Rate = Math.min(rate, ROUTE53_RATE);
+        route53Guard = new CallGuard(new RequestBudget(route53Rate, route53Rate), requireLeader);
     }
 
-    /** Those of its kind and region. @throws RollcallException when no client can be made, for nonsense in a variable say */
+    /**
+     * Returns the API for the type and region of a load balancer. For Route 53 it is a {@link DnsApi}.
+     *
+     * @throws RollcallException if the AWS configuration is invalid
+     */
     public LoadBalancerApi of(LoadBalancerId id) {
-        return balancers.computeIfAbsent(id.kind() + "/" + id.region(), key -> make(id.kind(), id.region()));
+        return apis.computeIfAbsent(id.kind() + "/" + id.region(), key -> create(id.kind(), id.region()));
     }
 
-    private LoadBalancerApi make(LoadBalancerId.Kind kind, String region) {
-        CallGuard guard = guards.computeIfAbsent(region, r -> new CallGuard(RateLimiter.create(rate), requireLeader));
+    private LoadBalancerApi create(LoadBalancerId.Kind kind, String region) {
+        CallGuard guard = guards.computeIfAbsent(
+                region, absent -> new CallGuard(new RequestBudget(rate, rate * BURST_SECONDS), requireLeader));
         return switch (kind) {
-            case ELB -> new ClassicLoadBalancerApi(aws.client(ElasticLoadBalancingClient.builder(), region, guard));
+            case ELB ->
+                new ClassicLoadBalancerApi(
+                        aws.client(ElasticLoadBalancingClient.builder(), region, guard, new InstanceListFolder()));
             case ALB -> new TargetGroupApi(aws.client(ElasticLoadBalancingV2Client.builder(), region, guard));
-            case ROUTE53 -> new Route53Api(aws.client(Route53Client.builder(), region, ofRoute53));
+            case ROUTE53 -> new Route53Api(aws.client(Route53Client.builder(), region, route53Guard), dnsTtl);
         };
     }
 }

@@ -5,19 +5,19 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,88 +25,84 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
-import software.amazon.awssdk.services.route53.model.ChangeAction;
-import software.amazon.awssdk.services.route53.model.RRType;
-import software.amazon.awssdk.services.route53.model.ResourceRecord;
+import software.amazon.awssdk.services.route53.model.ChangeInfo;
+import software.amazon.awssdk.services.route53.model.ChangeStatus;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 
-/** The A and AAAA records of domain names. A zone's changes are made one at a time, together with what waits for that. Thread-safe. */
-final class Route53Api implements LoadBalancerApi {
-    private static final long TTL = 60;
+/**
+ * The A and AAAA records of domain names. A zone is changed by one thread at a time, which also submits the edits that wait for
+ * the zone. It is thread-safe.
+ */
+@NullMarked
+final class Route53Api implements DnsApi {
     private static final int PAGE = 300;
-    /** More than a name has sets of types that come before or among ours, where each is a simple one. */
-    private static final String FEW = "8";
-
-    private static final String FOREIGN =
-            " record set is an alias, a CNAME or of a routing policy: it is not touched; remove it, or the keys";
+    /** This many simple record sets of a name include its A, AAAA and CNAME sets. */
+    private static final String SETS_OF_ONE_NAME = "8";
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
-    private final Route53Client client;
-    private final ConcurrentMap<String, Integer> pageCounts = new ConcurrentHashMap<>();
-    /** What waits for a zone; locked while the zone is changed. */
-    private final ConcurrentMap<String, BlockingQueue<Waiting>> zones = new ConcurrentHashMap<>();
+    /** An edit that waits for its zone. */
+    private record Request(LoadBalancerId name, NameRecords.Edit edit, CompletableFuture<Optional<String>> changeId) {}
 
-    Route53Api(Route53Client client) {
+    private final Route53Client client;
+    private final Duration ttl;
+    private final ConcurrentMap<String, Integer> pageCounts = new ConcurrentHashMap<>();
+    private final ConcurrentMap<LoadBalancerId, Set<Duration>> ttls = new ConcurrentHashMap<>();
+    /** A zone's queue is also the lock that is held while the zone is changed. */
+    private final ConcurrentMap<String, BlockingQueue<Request>> zones = new ConcurrentHashMap<>();
+
+    Route53Api(Route53Client client, Duration ttl) {
         this.client = client;
+        this.ttl = ttl;
     }
 
     @Override
     public void members(Set<LoadBalancerId> names, BiConsumer<LoadBalancerId, MemberSnapshot> each) {
-        String zone = names.iterator().next().zone();
         try {
-            Map<String, Map<RRType, ResourceRecordSet>> found =
-                    read(zone, names.stream().map(LoadBalancerId::domain).collect(Collectors.toSet()));
-            names.forEach(name -> each.accept(name, snapshot(found.get(name.domain()))));
+            read(names).forEach((name, records) -> {
+                ttls.compute(name, (same, old) -> records.ttls().isEmpty() ? null : records.ttls());
+                each.accept(name, records.snapshot());
+            });
         } catch (RollcallException f) {
-            // None exists in a zone that does not.
+            // The names of a missing zone are left out, like other missing load balancers.
             if (!AwsErrors.isNotFound(f)) {
                 throw f;
             }
         }
     }
 
-    private static MemberSnapshot snapshot(Map<RRType, ResourceRecordSet> sets) {
-        RollcallException problem = problem(sets);
-        Set<Member> members = sets.values().stream()
-                .flatMap(Route53Api::addresses)
-                .map(address -> new Member(address, null))
-                .collect(Collectors.toSet());
-        return problem == null ? MemberSnapshot.of(members, null) : MemberSnapshot.failed(problem);
+    @Override
+    public Set<Duration> ttls(LoadBalancerId name) {
+        return ttls.getOrDefault(name, Set.of());
     }
 
-    /** What each of these names has of A and AAAA records, by type. */
-    private Map<String, Map<RRType, ResourceRecordSet>> read(String zone, Set<String> names) {
-        Map<String, Map<RRType, ResourceRecordSet>> found = new HashMap<>();
-        names.forEach(name -> found.put(name, new EnumMap<>(RRType.class)));
-        for (ResourceRecordSet set : sets(zone, names)) {
-            Map<RRType, ResourceRecordSet> ofName = found.get(plain(set.name()));
-            if (ofName != null && Set.of(RRType.A, RRType.AAAA, RRType.CNAME).contains(set.type())) {
-                ofName.merge(set.type(), set, (one, other) -> one);
+    /** Reads the records of names that are all in one zone. */
+    private Map<LoadBalancerId, NameRecords> read(Set<LoadBalancerId> names) {
+        Map<LoadBalancerId, NameRecords> byName = new HashMap<>();
+        Map<String, NameRecords> byDomain = new HashMap<>();
+        for (LoadBalancerId name : names) {
+            byName.put(name, byDomain.computeIfAbsent(name.domain(), NameRecords::new));
+        }
+        for (ResourceRecordSet set : list(names.iterator().next().zone(), byDomain.keySet())) {
+            NameRecords records = byDomain.get(plain(set.name()));
+            if (records != null) {
+                records.add(set);
             }
         }
-        return found;
+        return byName;
     }
 
-    /** Why a name's records are not to be touched, or null. */
-    private static RollcallException problem(Map<RRType, ResourceRecordSet> sets) {
-        return sets.values().stream()
-                .filter(set -> set.setIdentifier() != null || set.aliasTarget() != null || set.type() == RRType.CNAME)
-                .findFirst()
-                .map(set -> new RollcallException(ExitCode.CONFIG, "its " + set.typeAsString() + FOREIGN))
-                .orElse(null);
-    }
-
-    /** Each name by itself, or all of the zone, whichever is fewer calls as far as is known. */
-    private List<ResourceRecordSet> sets(String zone, Set<String> names) {
-        if (names.size() <= pageCounts.getOrDefault(zone, 1)) {
-            return names.stream()
-                    .map(name -> AwsErrors.translate(() -> client.listResourceRecordSets(
-                            r -> r.hostedZoneId(zone).startRecordName(name).maxItems(FEW))))
-                    .flatMap(answer -> answer.resourceRecordSets().stream())
+    /** Lists each name separately or lists the whole zone, whichever is known to take fewer requests. */
+    private List<ResourceRecordSet> list(String zone, Set<String> domains) {
+        if (domains.size() <= pageCounts.getOrDefault(zone, 1)) {
+            return domains.stream()
+                    .map(domain -> AwsErrors.translate(() -> client.listResourceRecordSets(
+                            r -> r.hostedZoneId(zone).startRecordName(domain).maxItems(SETS_OF_ONE_NAME))))
+                    .flatMap(response -> response.resourceRecordSets().stream())
                     .toList();
         }
         List<ResourceRecordSet> all = AwsErrors.translate(() -> client
@@ -118,29 +114,103 @@ final class Route53Api implements LoadBalancerApi {
         return all;
     }
 
-    /** Route 53 ends names with a dot, and writes all but letters, digits, hyphens and underscores as {@code \052}. */
+    /** Removes the final dot from a name that Route 53 returned, and decodes octal escapes such as {@code \052}. */
     static String plain(String name) {
-        return ESCAPE.matcher(name)
+        return ESCAPE.matcher(name.endsWith(".") ? name.substring(0, name.length() - 1) : name)
                 .replaceAll(m -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(m.group(1), 8))))
-                .replaceFirst("\\.$", "")
                 .toLowerCase(Locale.ROOT);
     }
 
-    /** The addresses in a set, in the form of {@link IpAddress} where they have one; of none if there is no set. */
-    private static Stream<String> addresses(ResourceRecordSet set) {
-        return Stream.ofNullable(set)
-                .flatMap(some -> some.resourceRecords().stream())
-                .map(ResourceRecord::value)
-                .map(value -> IpAddress.canonical(value) == null ? value : IpAddress.canonical(value));
+    @Override
+    public Optional<String> replace(LoadBalancerId name, Set<Member> add, Set<Member> remove) {
+        return submit(name, new NameRecords.Edit.Addresses(add, remove));
+    }
+
+    @Override
+    public void updateTtl(LoadBalancerId name) {
+        submit(name, new NameRecords.Edit.Ttl());
+    }
+
+    @Override
+    public boolean isInSync(String changeId) {
+        try {
+            ChangeInfo change = AwsErrors.translate(() -> client.getChange(r -> r.id(changeId)))
+                    .changeInfo();
+            return change != null && change.status() == ChangeStatus.INSYNC;
+        } catch (RollcallException f) {
+            // Route 53 forgets old changes.
+            if (AwsErrors.code(f).equals("NoSuchChange")) {
+                return true;
+            }
+            throw f;
+        }
+    }
+
+    private Optional<String> submit(LoadBalancerId name, NameRecords.Edit edit) {
+        Request request = new Request(name, edit, new CompletableFuture<>());
+        BlockingQueue<Request> queue = zones.computeIfAbsent(name.zone(), zone -> new LinkedBlockingQueue<>());
+        queue.add(request);
+        synchronized (queue) {
+            List<Request> all = new ArrayList<>();
+            // The queue is empty if the previous thread has submitted this edit together with its own.
+            if (queue.drainTo(all) > 0) {
+                submitAll(name.zone(), all);
+            }
+        }
+        try {
+            return request.changeId().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RollcallException failure ? failure : e;
+        }
+    }
+
+    /** Reads the record sets immediately before the change, because a change replaces a whole set. */
+    private void submitAll(String zone, List<Request> all) {
+        try {
+            Map<LoadBalancerId, NameRecords> current =
+                    read(all.stream().map(Request::name).collect(Collectors.toSet()));
+            List<Change> changes = all.stream()
+                    .flatMap(one -> Objects.requireNonNull(current.get(one.name())).changes(one.edit(), ttl).stream())
+                    .toList();
+            Optional<String> lastId = Optional.empty();
+            for (List<Change> batch : ChangeBatches.of(changes)) {
+                lastId = idOf(AwsErrors.translate(() -> client.changeResourceRecordSets(
+                                r -> r.hostedZoneId(zone).changeBatch(b -> b.changes(batch))))
+                        .changeInfo());
+            }
+            for (Request one : all) {
+                one.changeId().complete(lastId);
+            }
+        } catch (RollcallException e) {
+            if (all.size() > 1 && !e.isTransient()) {
+                // One rejected name must not block the others.
+                submitAll(zone, all.subList(0, all.size() / 2));
+                submitAll(zone, all.subList(all.size() / 2, all.size()));
+            } else {
+                all.forEach(one -> one.changeId().completeExceptionally(e));
+            }
+        }
+    }
+
+    private static Optional<String> idOf(@Nullable ChangeInfo change) {
+        return Optional.ofNullable(change).map(ChangeInfo::id).map(id -> id.substring(id.lastIndexOf('/') + 1));
     }
 
     @Override
     public LoadBalancer one(LoadBalancerId id, Set<Member> members) {
-        return new Name(this, id, members);
+        return new Name(id, members);
     }
 
-    /** The addresses of a domain name. What is listed is in service: health checks belong to record sets that are not touched here. */
-    private record Name(Route53Api all, LoadBalancerId id, Set<Member> members) implements LoadBalancer {
+    /** Presents a domain name as a load balancer. A listed address is in service, because simple records have no health checks. */
+    private final class Name implements LoadBalancer {
+        private final LoadBalancerId id;
+        private final Set<Member> members;
+
+        Name(LoadBalancerId id, Set<Member> members) {
+            this.id = id;
+            this.members = members;
+        }
+
         @Override
         public Member member(InstanceIdentity instance) {
             return new Member(instance.privateIp(), null);
@@ -160,93 +230,12 @@ final class Route53Api implements LoadBalancerApi {
 
         @Override
         public void register(List<Member> more) {
-            all.change(id, more, Set.of());
+            replace(id, Set.copyOf(more), Set.of());
         }
 
         @Override
         public void deregister(List<Member> some) {
-            all.change(id, List.of(), Set.copyOf(some));
+            replace(id, Set.of(), Set.copyOf(some));
         }
-    }
-
-    /** A change of one name that waits for its zone. @param failure why it was not made, or null */
-    private record Waiting(
-            LoadBalancerId id,
-            List<Member> register,
-            Set<Member> deregister,
-            CompletableFuture<RollcallException> failure) {}
-
-    private void change(LoadBalancerId id, List<Member> register, Set<Member> deregister) {
-        Waiting mine = new Waiting(id, register, deregister, new CompletableFuture<>());
-        BlockingQueue<Waiting> waiting = zones.computeIfAbsent(id.zone(), zone -> new LinkedBlockingQueue<>());
-        waiting.add(mine);
-        synchronized (waiting) {
-            // Empty where the thread before has made this change with its own.
-            List<Waiting> all = new ArrayList<>();
-            waiting.drainTo(all);
-            changeAll(id.zone(), all);
-        }
-        RollcallException failure = mine.failure.join();
-        if (failure != null) {
-            throw failure;
-        }
-    }
-
-    /** Reads the names' record sets just before, for to change one is to write it whole. */
-    private void changeAll(String zone, List<Waiting> all) {
-        try {
-            Map<String, Map<RRType, ResourceRecordSet>> now =
-                    read(zone, all.stream().map(one -> one.id.domain()).collect(Collectors.toSet()));
-            List<Change> changes = all.stream()
-                    .flatMap(one -> changes(one, now.get(one.id.domain())))
-                    .toList();
-            if (!changes.isEmpty()) {
-                AwsErrors.translate(() -> client.changeResourceRecordSets(
-                        r -> r.hostedZoneId(zone).changeBatch(b -> b.changes(changes))));
-            }
-            all.forEach(one -> one.failure.complete(null));
-        } catch (RollcallException e) {
-            if (all.size() > 1 && !e.isTransient()) {
-                // A name that is refused keeps no other out; or they are too many for a call.
-                changeAll(zone, all.subList(0, all.size() / 2));
-                changeAll(zone, all.subList(all.size() / 2, all.size()));
-            } else {
-                all.forEach(one -> one.failure.complete(e));
-            }
-        }
-    }
-
-    private static Stream<Change> changes(Waiting one, Map<RRType, ResourceRecordSet> sets) {
-        RollcallException problem = problem(sets);
-        if (problem != null) {
-            throw problem;
-        }
-        return Stream.of(RRType.A, RRType.AAAA).flatMap(type -> change(one, type, sets.get(type)));
-    }
-
-    /** What makes a record set as it is to be; nothing where it is so already. @param old null where there is none */
-    private static Stream<Change> change(Waiting one, RRType type, ResourceRecordSet old) {
-        Set<String> before = addresses(old).collect(Collectors.toSet());
-        Set<String> after = new LinkedHashSet<>(before);
-        one.register.stream()
-                .map(Member::id)
-                .filter(address -> (type == RRType.AAAA) == address.contains(":"))
-                .forEach(after::add);
-        one.deregister.stream().map(Member::id).forEach(after::remove);
-        if (after.equals(before)) {
-            return Stream.of();
-        }
-        ResourceRecordSet set = ResourceRecordSet.builder()
-                .name(one.id.domain())
-                .type(type)
-                .ttl(TTL)
-                .resourceRecords(after.stream()
-                        .map(value -> ResourceRecord.builder().value(value).build())
-                        .toList())
-                .build();
-        return Stream.of(Change.builder()
-                .action(after.isEmpty() ? ChangeAction.DELETE : ChangeAction.UPSERT)
-                .resourceRecordSet(after.isEmpty() ? old : set)
-                .build());
     }
 }

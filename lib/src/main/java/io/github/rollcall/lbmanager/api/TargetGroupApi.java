@@ -42,7 +42,8 @@ final class TargetGroupApi implements LoadBalancerApi {
     @Override
     public void members(Set<LoadBalancerId> ids, BiConsumer<LoadBalancerId, MemberSnapshot> each) {
         // One alone is not to wait until a large reading leaves it a thread.
-        Executor readers = ids.size() == 1 ? Runnable::run : threads;
+        Executor readers =
+                ids.size() == 1 ? Runnable::run : task -> threads.execute(() -> RequestBudget.inBackground(task));
         List<CompletableFuture<Void>> asked = new ArrayList<>();
         lookup.find(
                 ids,

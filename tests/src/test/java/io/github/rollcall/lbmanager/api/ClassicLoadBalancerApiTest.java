@@ -66,7 +66,7 @@ class ClassicLoadBalancerApiTest extends LoadBalancerApiScene {
 
         assertThat(refused).containsOnlyKeys(members("i-bad"));
         assertThat(refused.get(new Member("i-bad", null)))
-                .hasMessage("not taken by AWS: Could not find EC2 instance i-bad (InvalidInstance)");
+                .hasMessage("not accepted by AWS: Could not find EC2 instance i-bad (InvalidInstance)");
         assertThat(moto.registered(web.name())).containsExactlyInAnyOrder("i-new", "i-old");
     }
 
@@ -99,7 +99,7 @@ class ClassicLoadBalancerApiTest extends LoadBalancerApiScene {
 
     @Test
     void callsOfARegionWaitForTheirTurnWhateverTheKind() {
-        LoadBalancerApis all = all(4);
+        LoadBalancerApis all = all(2);
         LoadBalancerId group = name(ALB, "not-there");
         long start = System.nanoTime();
 
@@ -111,8 +111,8 @@ class ClassicLoadBalancerApiTest extends LoadBalancerApiScene {
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(calls).join();
 
-        // One at once, then four a second.
-        assertThat((System.nanoTime() - start) / 1e9).isGreaterThan(2.5);
+        // A burst of eight, then two a second.
+        assertThat((System.nanoTime() - start) / 1e9).isGreaterThan(1.9);
         assertThat(aws.calls(ANY)).isEqualTo(12);
     }
 }

@@ -220,7 +220,7 @@ class Route53ApiTest extends LoadBalancerApiScene {
                                 .build();
                 };
         given(foreign);
-        String why = "an alias, a CNAME or of a routing policy: it is not touched";
+        String why = "an alias or a CNAME, or has a routing policy, so it is not changed";
 
         assertThat(read(www).problem()).hasMessageContaining(why);
         assertThatThrownBy(() -> change(dns, www, addresses("10.0.0.2"), addresses("10.0.0.1")))

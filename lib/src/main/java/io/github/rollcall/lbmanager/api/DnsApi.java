@@ -1,0 +1,30 @@
+package io.github.rollcall.lbmanager.api;
+
+import io.github.rollcall.loadbalancer.Member;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** The operations that only domain names have. Methods block and fail like those of {@link LoadBalancerApi}. */
+@NullMarked
+public interface DnsApi extends LoadBalancerApi {
+    /** The TTL of the record sets that lbmanager writes, unless {@code --dns-ttl} is given. */
+    Duration DEFAULT_TTL = Duration.ofSeconds(60);
+
+    /**
+     * Adds and removes addresses in one change.
+     *
+     * @return the ID of the change, or empty if the records were already correct
+     */
+    Optional<String> replace(LoadBalancerId name, Set<Member> add, Set<Member> remove);
+
+    /** Rewrites the record sets of a name that do not have the configured TTL. */
+    void updateTtl(LoadBalancerId name);
+
+    /** Returns the TTLs that the record sets of a name had when it was last read. It makes no request. */
+    Set<Duration> ttls(LoadBalancerId name);
+
+    /** Returns true if a change has reached all name servers, which Route 53 reports as {@code INSYNC}. */
+    boolean isInSync(String changeId);
+}
