@@ -1,6 +1,6 @@
 #cloud-config
-# An instance that keeps the load balancers as the keys in etcd say; run two or three of it. Its role needs those of
-# examples/iam/lbmanager-elb.json, lbmanager-alb.json and lbmanager-route53.json that you have keys for.
+# An instance that synchronizes load balancers with the keys in etcd. Run two or three of them. The instance role needs
+# examples/iam/lbmanager-elb.json, lbmanager-alb.json or lbmanager-route53.json for each type of key that you use.
 # etcd.example.com stands for a DNS name with the addresses of all members of your etcd.
 # A bundle of the tool from your web server, with its own Java: the tool needs nothing else. `./jbang publish` makes it, and
 # writes your URL and the version into this file.

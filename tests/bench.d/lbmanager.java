@@ -30,6 +30,8 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.tool.TextTable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,19 +63,35 @@ class LbManagerBench {
               $(printf '%s\\n' "$want" | grep -vxF "${have:-none}") >/dev/null
             """;
 
+    private static final String BOTO3 = "one call from python3 and boto3";
+    private static final String BOTO3_CALL =
+            """
+            import boto3, sys
+            boto3.client("elb").register_instances_with_load_balancer(
+                LoadBalancerName=sys.argv[1], Instances=[{"InstanceId": sys.argv[2]}])
+            """;
+
     private final Measurements once = new Measurements();
     private final Measurements measured = new Measurements();
     private final Measurements atRest = new Measurements();
     private final Measurements scale = new Measurements();
 
-    /** Of its parts those that {@code ROLLCALL_BENCH_PARTS} names, else all; at scale with {@code ROLLCALL_BENCH_KEYS} keys. */
+    /**
+     * Runs the parts that {@code ROLLCALL_BENCH_PARTS} names: resync, once and scale by default, or also speed, rest and faults.
+     * {@code ROLLCALL_BENCH_KEYS} lists the numbers of keys for scale.
+     */
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
         List<String> parts = List.of(System.getenv()
-                .getOrDefault("ROLLCALL_BENCH_PARTS", "speed,once,rest,scale,faults")
+                .getOrDefault("ROLLCALL_BENCH_PARTS", "resync,once,scale")
                 .split(","));
         LbManagerBench bench = new LbManagerBench();
-        if (parts.contains("speed")) {
+        if (begins("resync", parts)) {
+            System.out.printf(
+                    "key written to AWS call; 1,000 load balancers of 100 members, --resync 10s%n%s%n",
+                    measureResync());
+        }
+        if (begins("speed", parts)) {
             for (int run = -1; run < runs; run++) {
                 for (boolean slow : new boolean[] {false, true}) {
                     bench.measure(slow, run < 0 ? new Measurements() : bench.measured);
@@ -82,13 +100,10 @@ class LbManagerBench {
             bench.measureShell();
             System.out.printf("lbmanager, %d runs in turn after one that does not count%n%s%n", runs, bench.measured);
         }
-        if (parts.contains("once")) {
-            for (int run = -1; run < runs; run++) {
-                bench.measureOnce(run < 0 ? new Measurements() : bench.once);
-            }
-            System.out.printf("--once, where one member has to be put in%n%s%n", bench.once);
+        if (begins("once", parts)) {
+            bench.measureOnce(runs);
         }
-        if (parts.contains("rest")) {
+        if (begins("rest", parts)) {
             for (int balancers : new int[] {10, 100, 1_000}) {
                 bench.measureRest(balancers, false);
             }
@@ -96,18 +111,120 @@ class LbManagerBench {
             System.out.printf(
                     "at rest, load balancers of 100 members, each figure of one --resync%n%s%n", bench.atRest);
         }
-        if (parts.contains("scale")) {
+        if (begins("scale", parts)) {
             for (String keys : System.getenv()
-                    .getOrDefault("ROLLCALL_BENCH_KEYS", "100000,500000,1000000")
+                    .getOrDefault("ROLLCALL_BENCH_KEYS", "500000")
                     .split(",")) {
                 bench.measureScale(Integer.parseInt(keys));
             }
-            System.out.printf("at scale, load balancers of 100 members, --resync 30s%n%s%n", bench.scale);
+            System.out.printf("at scale, load balancers of 100 members, --resync 10s%n%s%n", bench.scale);
         }
-        if (parts.contains("faults")) {
+        if (begins("faults", parts)) {
             System.out.printf("under faults, --resync 10s%n%s", new Faults().measure());
         }
         System.exit(0);
+    }
+
+    private static boolean begins(String part, List<String> parts) {
+        if (parts.contains(part)) {
+            System.err.println("lbmanager: measuring " + part);
+        }
+        return parts.contains(part);
+    }
+
+    /** Creates load balancers that match their keys. Each has 100 members of its own, with IDs of the real length. */
+    private static void populate(StandInElb aws, EtcdServer etcd, int balancers) {
+        Stream.Builder<String> keys = Stream.builder();
+        for (int n = 0; n < balancers; n++) {
+            Set<String> members = IntStream.range(n * 100, n * 100 + 100)
+                    .mapToObj("i-%017x"::formatted)
+                    .collect(Collectors.toSet());
+            aws.make(List.of(name(n)), members);
+            for (String member : members) {
+                keys.add(key(name(n), member));
+            }
+        }
+        putAll(etcd, keys.build());
+    }
+
+    // --- new keys during resyncs
+
+    private static TextTable measureResync() throws Exception {
+        TextTable table =
+                new TextTable("", "keys", "median ms", "p99 ms", "p99/median", "RSS MiB", "peak MiB", "CPU s");
+        try (EtcdServer etcd = EtcdServer.start();
+                StandInElb aws = StandInElb.start()) {
+            populate(aws, etcd, 1_000);
+            try (Run run = newestInstalled(aws, etcd, "--resync", "10s").start()) {
+                says(run, "lbmanager: ready");
+                // The first calls of a JVM are slower, and a daemon runs for a long time.
+                latencies(aws, etcd, 0, 50);
+                double cpu = Measurements.cpu(run.handle());
+                addLatencies(table, "lbmanager", latencies(aws, etcd, 50, 350), run, cpu);
+            }
+            if (awscli()) {
+                try (Run run = withEtcdctl(ToolRunner.command("sh", "-c", SHELL), aws, etcd)
+                        .start()) {
+                    // The loop does not report when it has begun to watch.
+                    while (!aws.has(name(0), member(999))) {
+                        etcd.put(key(name(0), member(999)), "");
+                        Thread.sleep(2_000);
+                    }
+                    double[] millis = latencies(aws, etcd, 400, 410);
+                    table.row(
+                            "etcdctl watch and awscli",
+                            millis.length,
+                            "%.1f".formatted(percentile(millis, 50)),
+                            "",
+                            "",
+                            "",
+                            "",
+                            "");
+                }
+            }
+        }
+        return table;
+    }
+
+    /** Writes a key for each load balancer in a range, ten per second, and returns the sorted latencies in milliseconds. */
+    private static double[] latencies(StandInElb aws, EtcdServer etcd, int from, int to) throws InterruptedException {
+        double[] millis = new double[to - from];
+        for (int n = from; n < to; n++) {
+            String name = name(n);
+            long start = System.nanoTime();
+            etcd.put(key(name, member(1)), "");
+            aws.await(() -> aws.has(name, member(1)));
+            millis[n - from] = seconds(start) * 1_000;
+            Thread.sleep(100);
+        }
+        Arrays.sort(millis);
+        return millis;
+    }
+
+    private static void addLatencies(TextTable table, String who, double[] millis, Run run, double cpuBefore) {
+        double median = percentile(millis, 50);
+        double p99 = percentile(millis, 99);
+        table.row(
+                who,
+                millis.length,
+                "%.1f".formatted(median),
+                "%.1f".formatted(p99),
+                "%.1f".formatted(p99 / median),
+                "%.0f".formatted(Measurements.rss(run.handle())),
+                "%.0f".formatted(Measurements.peak(run.handle())),
+                "%.1f".formatted(Measurements.cpu(run.handle()) - cpuBefore));
+    }
+
+    private static double percentile(double[] sorted, int percent) {
+        return sorted[(sorted.length * percent + 99) / 100 - 1];
+    }
+
+    /** Returns the installed command on the newest JDK. */
+    private static ToolRunner newestInstalled(StandInElb aws, EtcdServer etcd, String... args) {
+        List<ToolRunner> ways = List.copyOf(ToolRunner.ways("lbmanager").values());
+        return withEtcdctl(ways.get(ways.size() - 1), aws, etcd)
+                .args("--aws-rate", "50")
+                .args(args);
     }
 
     private static String who(String what, boolean slow) {
@@ -262,24 +379,39 @@ class LbManagerBench {
         }
     }
 
-    private static void measureOnce(Measurements into) throws Exception {
+    private void measureOnce(int runs) throws Exception {
         Map<String, ToolRunner> contestants = ToolRunner.ways("lbmanager");
         contestants.replaceAll((name, tool) -> tool.args("--once"));
         if (awscli()) {
             contestants.put("etcdctl get and awscli", ToolRunner.command("sh", "-c", SHELL_ONCE, "sh", name(0)));
         }
-        for (Map.Entry<String, ToolRunner> c : contestants.entrySet()) {
-            try (EtcdServer etcd = EtcdServer.start();
-                    StandInElb aws = StandInElb.start()) {
-                aws.make(names(1), members(1));
-                putAll(etcd, members(2).stream().map(m -> key(name(0), m)));
-                into.addRun(c.getKey(), withEtcdctl(c.getValue(), aws, etcd));
-                if (aws.size(name(0)) != 2) {
-                    throw new IllegalStateException(c.getKey() + " has not put the member in");
+        if (ToolRunner.command("python3", "-c", "import boto3").run().exit() == 0) {
+            contestants.put(BOTO3, ToolRunner.command("python3", "-c", BOTO3_CALL, name(0), member(1)));
+        }
+        Map<String, double[]> walls = new LinkedHashMap<>();
+        try (EtcdServer etcd = EtcdServer.start();
+                StandInElb aws = StandInElb.start()) {
+            putAll(etcd, members(2).stream().map(m -> key(name(0), m)));
+            for (int run = -1; run < runs; run++) {
+                Measurements into = run < 0 ? new Measurements() : once;
+                for (Map.Entry<String, ToolRunner> c : contestants.entrySet()) {
+                    aws.make(names(1), members(1));
+                    int calls = aws.calls();
+                    long start = System.nanoTime();
+                    into.addRun(c.getKey(), withEtcdctl(c.getValue(), aws, etcd));
+                    walls.computeIfAbsent(c.getKey(), who -> new double[runs])[Math.max(0, run)] = seconds(start);
+                    if (aws.size(name(0)) != 2) {
+                        throw new IllegalStateException(c.getKey() + " has not registered the member");
+                    }
+                    into.add(c.getKey(), "AWS calls", aws.calls() - calls);
                 }
-                into.add(c.getKey(), "AWS calls", aws.calls());
             }
         }
+        if (walls.containsKey(BOTO3)) {
+            walls.forEach((who, times) -> IntStream.range(0, runs)
+                    .forEach(run -> once.add(who, "relative to boto3", times[run] / walls.get(BOTO3)[run])));
+        }
+        System.out.printf("--once, with one member to register%n%s%n", once);
     }
 
     private static boolean awscli() {
@@ -330,38 +462,26 @@ class LbManagerBench {
 
     private void measureScale(int keys) throws Exception {
         String who = String.format("%,d keys", keys);
-        int resync = 30;
-        List<String> names = names(keys / 100);
+        int resync = 10;
         try (EtcdServer etcd = EtcdServer.start();
                 StandInElb aws = StandInElb.start()) {
-            aws.make(names, members(100));
-            putAll(etcd, names.stream().flatMap(n -> members(100).stream().map(m -> key(n, m))));
-            ToolRunner manager = manager(aws, etcd, "--resync", resync + "s");
+            populate(aws, etcd, keys / 100);
+            ToolRunner manager = newestInstalled(aws, etcd, "--resync", resync + "s");
             long start = System.nanoTime();
             try (Run run = manager.start()) {
-                says(run, "initial keys loaded");
-                scale.add(who, "start to keys read s", seconds(start));
                 says(run, "lbmanager: ready");
-                scale.add(who, "to ready s", seconds(start));
-                // The start is over after the first of them.
-                Thread.sleep(2 * resync * 1_000L);
-                for (int i = 0; i < 3; i++) {
-                    int calls = aws.calls();
-                    double cpu = Measurements.cpu(run.handle());
-                    Thread.sleep(resync * 1_000L);
-                    scale.add(who, "AWS calls a resync", aws.calls() - calls);
-                    scale.add(who, "CPU s a resync", Measurements.cpu(run.handle()) - cpu);
-                    scale.add(who, "RSS MiB", Measurements.rss(run.handle()));
+                scale.add(who, "start to ready s", seconds(start));
+                Thread.sleep(resync * 1_000L);
+                int calls = aws.calls();
+                double cpu = Measurements.cpu(run.handle());
+                Thread.sleep(resync * 1_000L);
+                scale.add(who, "AWS calls a resync", aws.calls() - calls);
+                scale.add(who, "CPU s a resync", Measurements.cpu(run.handle()) - cpu);
+                for (double millis : latencies(aws, etcd, 0, Math.min(30, keys / 100))) {
+                    scale.add(who, "put to visible ms", millis);
                 }
+                scale.add(who, "RSS MiB", Measurements.rss(run.handle()));
                 scale.add(who, "peak MiB", Measurements.peak(run.handle()));
-                for (int i = 0; i < 30; i++) {
-                    String name = names.get(i * names.size() / 30);
-                    long put = System.nanoTime();
-                    etcd.put(key(name, member(200)), "");
-                    aws.await(() -> aws.has(name, member(200)));
-                    scale.add(who, "put to visible ms", seconds(put) * 1_000);
-                    Thread.sleep(100);
-                }
             }
         }
     }

@@ -86,7 +86,9 @@ public final class Announcer implements Monitored {
      * @throws IllegalArgumentException if the key is malformed. The message says why.
      */
     public static String withMember(String text, Supplier<InstanceIdentity> instance) {
-        if (MemberKey.hasMember(text)) {
+        // The prefix of a zone ID adds a segment, which must not be taken for a member.
+        boolean hasZonePrefix = text.startsWith("route53/") && text.contains("/hostedzone/");
+        if (MemberKey.hasMember(text) && !hasZonePrefix) {
             MemberKey.parse(text);
             return text;
         }

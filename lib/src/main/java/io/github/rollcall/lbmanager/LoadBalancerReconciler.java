@@ -82,8 +82,9 @@ final class LoadBalancerReconciler {
         if (state.snapshot().observation() instanceof Observation.Unread) {
             state.readFinished(state.readStarted(), read(state));
         }
+        state.stepStarted();
         DesiredMembers desired = keys.members(state.id());
-        state.reconciling(desired);
+        state.keysRead(desired);
         LoadBalancerSnapshot snapshot = state.snapshot();
         if (!snapshot.isManaged() && desired.isEmpty()) {
             return DONE;

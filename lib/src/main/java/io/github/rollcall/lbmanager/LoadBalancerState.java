@@ -23,6 +23,16 @@ final class LoadBalancerState {
     /** Orders reads and changes. The result of a read is discarded if something newer has become known since it began. */
     record Ticket(long number) {}
 
+    /** How the last reconciliation relates to the current keys and observation. */
+    private enum Progress {
+        /** The keys or the observation have changed since the last step began. */
+        OUTDATED,
+        /** The last step saw the current keys and observation, but work or a problem may remain. */
+        CURRENT,
+        /** The last step saw the current keys and observation, and left nothing to do. */
+        IN_SYNC
+    }
+
     private final LoadBalancerId id;
     private final InstantSource clock;
     private final Log log;
@@ -40,8 +50,7 @@ final class LoadBalancerState {
     private Optional<Instant> retryAt = Optional.empty();
     private long changes;
     private long failures;
-    /** The last reconciliation left nothing to do, and the observation has not changed since. */
-    private boolean isInSync;
+    private Progress progress = Progress.OUTDATED;
 
     LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
@@ -76,7 +85,16 @@ final class LoadBalancerState {
 
     /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
     synchronized boolean needsReconciliation() {
-        return !isInSync;
+        return progress != Progress.IN_SYNC;
+    }
+
+    /** Returns true if the keys or the observation have changed since the last step began. */
+    synchronized boolean isOutdated() {
+        return progress == Progress.OUTDATED;
+    }
+
+    synchronized void keysChanged() {
+        progress = Progress.OUTDATED;
     }
 
     // --- reads
@@ -92,8 +110,8 @@ final class LoadBalancerState {
         observedAt = ticket.number();
         if (!result.equals(observation)) {
             observation = result;
-            isInSync = false;
-        } else if (isInSync) {
+            progress = Progress.OUTDATED;
+        } else if (progress == Progress.IN_SYNC) {
             // The old objects are kept, so the new ones are collected young.
             lastSuccess = clock.instant();
         }
@@ -107,7 +125,7 @@ final class LoadBalancerState {
     private void assume(Observation known) {
         observation = known;
         observedAt = ++lastTicket;
-        isInSync = false;
+        progress = Progress.OUTDATED;
     }
 
     // --- management
@@ -131,9 +149,12 @@ final class LoadBalancerState {
         owned = Set.copyOf(members);
     }
 
-    /** A reconciliation begins with these keys. */
-    synchronized void reconciling(DesiredMembers desired) {
-        isInSync = false;
+    /** A step begins. This must precede reading the keys and the snapshot for that step. */
+    synchronized void stepStarted() {
+        progress = Progress.CURRENT;
+    }
+
+    synchronized void keysRead(DesiredMembers desired) {
         if (management == Management.CONFIRMED_WITHOUT_KEYS && !desired.isEmpty()) {
             management = Management.MANAGED;
         }
@@ -207,7 +228,11 @@ final class LoadBalancerState {
         retryAt = Optional.empty();
         if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {
             lastSuccess = clock.instant();
-            isInSync = !desired.isEmpty() && desired.stale().isEmpty();
+            if (progress == Progress.CURRENT
+                    && !desired.isEmpty()
+                    && desired.stale().isEmpty()) {
+                progress = Progress.IN_SYNC;
+            }
             shareMembersWith(desired);
         }
     }

@@ -106,8 +106,8 @@ final class Planner {
         if (!waitsForSuccessor(situation)) {
             return new Step.Deregister(plan);
         }
-        // The successor needs only one free place. The other members serve until it is in service.
-        return refusals.lackRoom()
+        // The successor needs only one free place. The other members, at least one, serve until it is in service.
+        return refusals.lackRoom() && plan.deregister().size() > 1
                 ? new Step.Deregister(new ChangePlan(Set.of(), oneOf(plan.deregister()), Set.of(), null))
                 : new Step.Switch(wanted.iterator().next(), plan);
     }

@@ -135,6 +135,7 @@ final class ReconcileLoop {
     /** Queues load balancers whose keys have changed. */
     synchronized void keysChanged(Collection<LoadBalancerId> ids) {
         for (LoadBalancerId id : ids) {
+            state(id).keysChanged();
             LoadBalancerSnapshot state = state(id).snapshot();
             // While AWS throttles or is unreachable, a key does not shorten the backoff. A late switch-over is not such
             // a failure.
@@ -197,7 +198,7 @@ final class ReconcileLoop {
 
     /** Returns true if there is nothing to do for a load balancer. Only an active loop knows which ones are managed. */
     private boolean isReleased(LoadBalancerState state) {
-        return !(isActive() && state.snapshot().isManaged()) && !desired.hasKeys(state.id());
+        return !desired.hasKeys(state.id()) && !(isActive() && state.snapshot().isManaged());
     }
 
     /** The state is kept for a while, because a new read could list a member that has left as registered. */
@@ -220,7 +221,9 @@ final class ReconcileLoop {
             return Optional.empty();
         }
         try {
-            return reconciler.reconcile(state);
+            Optional<Duration> delay = reconciler.reconcile(state);
+            // A key that arrived during the retry of a failure has not been queued.
+            return state.isOutdated() ? Optional.of(Duration.ZERO) : delay;
         } catch (RollcallException e) {
             return isActive() ? Optional.of(backOff(state, e)) : Optional.empty();
         }

@@ -39,8 +39,12 @@ public final class StandInElb implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final NavigableMap<String, Set<String>> balancers = new TreeMap<>();
+    /** Each load balancer's members as XML, so that a large description holds the lock only briefly. */
+    private final Map<String, String> listings = new TreeMap<>();
+
     private final AtomicInteger calls = new AtomicInteger();
     private volatile long delayMillis;
+    private volatile int quota = Integer.MAX_VALUE;
 
     private StandInElb() {
         try {
@@ -65,12 +69,27 @@ public final class StandInElb implements AutoCloseable {
 
     /** Makes load balancers of these names with these members. */
     public synchronized void make(List<String> names, Set<String> members) {
-        names.forEach(name -> balancers.put(name, new TreeSet<>(members)));
+        names.forEach(name -> {
+            balancers.put(name, new TreeSet<>(members));
+            listings.remove(name);
+        });
     }
 
     /** Adds so much time to every call. */
     public void delay(Duration time) {
         delayMillis = time.toMillis();
+    }
+
+    /** Rejects a registration that would exceed this many members. AWS documents no error code for that. */
+    public void quota(int members) {
+        quota = members;
+    }
+
+    private synchronized boolean exceedsQuota(String action, Map<String, String> form) {
+        return action.equals("RegisterInstancesWithLoadBalancer")
+                && size(form.get("LoadBalancerName"))
+                                + values(form, "Instances.member.").size()
+                        > quota;
     }
 
     /** How many calls have come in so far. */
@@ -111,6 +130,15 @@ public final class StandInElb implements AutoCloseable {
             calls.incrementAndGet();
             Thread.sleep(delayMillis);
             String action = form.get("Action");
+            if (exceedsQuota(action, form)) {
+                byte[] error =
+                        ("<ErrorResponse><Error><Code>ValidationError</Code><Message>Too many instances</Message>"
+                                        + "</Error><RequestId>1</RequestId></ErrorResponse>")
+                                .getBytes(StandardCharsets.UTF_8);
+                exchange.sendResponseHeaders(400, error.length);
+                exchange.getResponseBody().write(error);
+                return;
+            }
             byte[] body = ("<" + action + "Response xmlns=\"" + NAMESPACE + "\"><" + action + "Result>"
                             + result(action, form) + "</" + action + "Result></" + action + "Response>")
                     .getBytes(StandardCharsets.UTF_8);
@@ -132,6 +160,7 @@ public final class StandInElb implements AutoCloseable {
             }
             default -> throw new IllegalArgumentException(action);
         }
+        listings.remove(name);
         notifyAll();
         return instances(name);
     }
@@ -157,7 +186,7 @@ public final class StandInElb implements AutoCloseable {
             }
             last = name;
             xml.append("<member><LoadBalancerName>").append(name).append("</LoadBalancerName>");
-            xml.append(instances(name)).append("</member>");
+            xml.append(listings.computeIfAbsent(name, this::instances)).append("</member>");
         }
         xml.append("</LoadBalancerDescriptions>");
         return count > page ? xml + "<NextMarker>" + last + "</NextMarker>" : xml.toString();

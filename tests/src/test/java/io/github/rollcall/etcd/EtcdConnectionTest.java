@@ -90,7 +90,7 @@ class EtcdConnectionTest extends EtcdScene {
         RollcallException failure = failureOf(etcd);
 
         assertThat(failure.exit()).isEqualTo(69);
-        assertThat(failure).hasMessageContaining("did not answer in 5s");
+        assertThat(failure).hasMessageContaining("did not respond within 5s");
         server.thaw();
         awaitAnswer(etcd);
     }

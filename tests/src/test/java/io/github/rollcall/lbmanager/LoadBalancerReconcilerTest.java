@@ -288,7 +288,7 @@ class LoadBalancerReconcilerTest {
 
         assertThat(log)
                 .containsOnlyOnce("i-2 is not in service after 2s (--switch-timeout): the old member stays until it is")
-                .contains("works again");
+                .contains("recovered");
     }
 
     @Test

@@ -215,6 +215,23 @@ class ReconcileLoopTest {
     }
 
     @Test
+    void whatChangesDuringAStepIsNotTakenAsInSync() {
+        key(1);
+        LoadBalancerState state = new LoadBalancerState(web, clock);
+        for (Runnable change : List.<Runnable>of(
+                state::keysChanged, () -> state.readFinished(state.readStarted(), Observation.read(aws, web)))) {
+            state.stepStarted();
+            change.run();
+            state.settled(keys.members(web));
+
+            assertThat(state.needsReconciliation()).isTrue();
+        }
+        state.stepStarted();
+        state.settled(keys.members(web));
+        assertThat(state.needsReconciliation()).isFalse();
+    }
+
+    @Test
     void aSlowReadDoesNotOverrideANewerOne() {
         LoadBalancerState state = new LoadBalancerState(web, clock);
         LoadBalancerState.Ticket slow = state.readStarted();

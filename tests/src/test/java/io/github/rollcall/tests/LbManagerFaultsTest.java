@@ -53,7 +53,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         etcd.startAgain();
         put("multiple", ids[1]);
 
-        run.says("etcd: works again");
+        run.says("etcd: recovered");
         awaitMembers(ids);
         assertThat(run.count("cannot be reached")).isEqualTo(1);
     }
@@ -141,7 +141,7 @@ class LbManagerFaultsTest extends LbManagerScene {
 
         etcd.kill();
         etcd.startAgain();
-        run.says("etcd: works again");
+        run.says("etcd: recovered");
         closedAfterwards(lbmanager("announce", "elb/us-east-1/" + web + "/multiple/" + ids[1])
                 .env("ETCDCTL_USER", "root:secret")
                 .start());
@@ -222,7 +222,7 @@ class LbManagerFaultsTest extends LbManagerScene {
 
         awaitMembers(id);
 
-        run.says("works again");
+        run.says("recovered");
         assertThat(run.err().lines().filter(line -> line.matches(".*warning: .*AWS.*")))
                 .hasSize(1);
     }
@@ -249,7 +249,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         aws.garble("DescribeLoadBalancers", 1).unavailable("DescribeLoadBalancers", 1);
 
         run.says("warning");
-        run.says("works again");
+        run.says("recovered");
 
         awaitCalls(1, this::registrations);
         assertThat(deregistrations()).isZero();

@@ -1,0 +1,147 @@
+package io.github.rollcall.lbmanager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.StandInAutoScaling;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests {@code announce} with notices and lifecycle hooks. */
+class AnnounceLifecycleTest extends LbManagerFixture {
+    private final String id = moto.instance().instanceId();
+    private final String web = moto.classic();
+    private final String key = "elb/us-east-1/" + web + "/multiple";
+    private final MetadataServer metadata = MetadataServer.of(id, "10.0.0.5");
+    private final StandInAutoScaling group = new StandInAutoScaling(id, metadata);
+
+    @AfterEach
+    void stopStandIns() {
+        group.close();
+        metadata.close();
+    }
+
+    private InProcess announce(String... options) {
+        aws.with(group);
+        return lbmanager("announce", key).on(metadata).args(options);
+    }
+
+    @Test
+    void aNoticeWithdrawsTheKeyUntilItEnds() throws Exception {
+        InProcess.Run run =
+                start(announce("--leave-on", "spot", "--http", http)).says(": ready");
+
+        metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
+        run.says("withdrawn reason=spot");
+
+        assertThat(keys()).isEmpty();
+        assertThat(get("/readyz")).startsWith("absent (spot)");
+        assertThat(get("/status.json")).contains("Spot interruption");
+        assertThat(get("/metrics")).contains("rollcall_lifecycle_absent{reason=\"spot\"} 1");
+
+        metadata.without(MetadataServer.SPOT);
+        run.says(": ready", 2);
+        assertThat(keys()).containsExactly("/lbManager/" + key + "/" + id);
+        assertThat(run.signal("TERM").exit()).isZero();
+    }
+
+    @Test
+    void aStartUnderANoticeWritesNothing() {
+        metadata.targetState("Warmed:Stopped");
+        long revision = etcd.revision();
+
+        InProcess.Run run =
+                start(announce("--leave-on", "scale-in", "--linger", "1h")).says("not announcing");
+
+        assertThat(run.signal("TERM").exit()).isZero();
+        assertThat(etcd.revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aNoticeIsIgnoredWithoutTheOption() {
+        metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
+
+        start(announce()).says(": ready");
+
+        assertThat(keys()).hasSize(1);
+        assertThat(metadata.requests(MetadataServer.SPOT)).isZero();
+    }
+
+    @Test
+    void theLaunchHookWaitsUntilTheMemberIsInService() {
+        group.launchHook("ready").launch();
+
+        start(announce("--launch-hook", "ready")).says(": ready").says("state=absent");
+        assertThat(group.completions()).isEmpty();
+
+        manager();
+        await().until(() -> group.completions().size() == 1);
+        assertThat(moto.members(web)).containsExactly(id);
+    }
+
+    @Test
+    void theTerminationHookWaitsForTheDrainAndTheLinger() {
+        group.terminationHook("drain").launch();
+        InProcess.Run run =
+                start(announce("--termination-hook", "drain", "--linger", "1s")).says(": ready");
+        assertThat(lbmanager("--once").run().exit()).isZero();
+
+        group.terminate();
+        run.says("withdrawn reason=scale-in").says("state=\"in service\"");
+        assertThat(group.completions()).isEmpty();
+
+        assertThat(lbmanager("--once").run().exit()).isZero();
+        await().until(() -> group.completions().size() == 1);
+        assertThat(run.err()).containsOnlyOnce("lingering");
+        assertThat(run.isAlive()).isTrue();
+    }
+
+    @Test
+    void aRestartResumesAndTheDrainTimeoutEndsTheWait() {
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        group.terminationHook("drain").launch().terminate();
+
+        start(announce("--termination-hook", "drain", "--drain-timeout", "1s"))
+                .says("not drained after --drain-timeout");
+
+        await().until(() -> group.completions().size() == 1);
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void aDryRunReportsAMissingHook() {
+        group.launch();
+
+        InProcess.Run run = announce("--dry-run", "--launch-hook", "absent").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+    }
+
+    @Test
+    void aKeyMayBeGivenWithItsPath() {
+        InProcess.Run run = lbmanager("announce", "/lbManager/" + key, "--dry-run")
+                .on(metadata)
+                .run();
+
+        assertThat(run.out()).isEqualTo("would put /lbManager/" + key + "/" + id + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "elb/us-east-1a/web/multiple/i-1, Availability Zone of us-east-1",
+        "route53/us-east-1//hostedzone/Z1/www.example.com/multiple/10.0.0.5, without /hostedzone/",
+        "route53/us-east-1/hostedzone/Z1/www.example.com/multiple, without /hostedzone/"
+    })
+    void aCommonMistakeInTheKeyIsExplained(String mistake, String explanation) {
+        InProcess.Run run =
+                lbmanager("announce", mistake, "--dry-run").on(metadata).run();
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains(explanation);
+    }
+}

@@ -1,0 +1,66 @@
+package io.github.rollcall.lbmanager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.StandInElb;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests a classic load balancer that has reached its quota of instances. */
+class FullClassicLoadBalancerTest extends LbManagerFixture {
+    private static final String WEB = "elb/us-east-1/web/multiple";
+
+    private final StandInElb elb = StandInElb.start();
+
+    @AfterEach
+    void stopStandIn() {
+        elb.close();
+    }
+
+    private static List<String> instances(int from, int to) {
+        return IntStream.range(from, to).mapToObj("i-%08x"::formatted).toList();
+    }
+
+    private InProcess.Run replaceOneOfAThousand(String... options) {
+        for (String operation : List.of(
+                "DescribeLoadBalancers", "RegisterInstancesWithLoadBalancer", "DeregisterInstancesFromLoadBalancer")) {
+            aws.route(operation, elb.url());
+        }
+        elb.make(List.of("web"), Set.copyOf(instances(0, 1_000)));
+        put(WEB, instances(1, 1_001));
+        return lbmanager("--once").args(options).run();
+    }
+
+    @Test
+    void withoutRoomTheOldMemberLeavesFirst() {
+        elb.quota(1_000);
+
+        InProcess.Run run = replaceOneOfAThousand();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).containsSubsequence("deregistered=i-00000000", " registered=i-000003e8");
+        assertThat(elb.size("web")).isEqualTo(1_000);
+    }
+
+    @Test
+    void withARaisedQuotaTheNewMemberJoinsFirst() {
+        InProcess.Run run = replaceOneOfAThousand();
+
+        assertThat(run.err()).containsSubsequence(" registered=i-000003e8", "deregistered=i-00000000");
+    }
+
+    @Test
+    void aGuardStillHoldsTheRemovalBack() {
+        elb.quota(1_000);
+
+        InProcess.Run run = replaceOneOfAThousand("--min-members", "1000");
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).contains("the load balancer is probably full").contains("--min-members");
+        assertThat(elb.has("web", "i-00000000")).isTrue();
+    }
+}
