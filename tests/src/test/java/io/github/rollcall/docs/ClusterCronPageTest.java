@@ -27,6 +27,11 @@ class ClusterCronPageTest {
             console.register(console.self());
             console.run("clustercron --slot 1h --job report elb web true");
             console.play(Page.named("clustercron.md").block("$ etcdctl get --prefix /clustercron/report/"));
+        }
+        try (Console console = new Console()) {
+            console.loadBalancers();
+            console.register(console.self());
+            console.run("clustercron --job report elb web true");
             console.play(Page.named("clustercron.md").block("$ ./jbang clustercron jobs"));
         }
     }
