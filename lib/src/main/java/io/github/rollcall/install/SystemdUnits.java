@@ -21,7 +21,7 @@ final class SystemdUnits {
             "elb-presence", List.of("elb-presence@.service", "server-with-presence.service"),
             "etcd-presence", List.of("etcd-presence.service"),
             "lbmanager", List.of("lbmanager.service", "lbmanager-announce@.service"),
-            "etcd-aws-cluster", List.of("etcd-in-group.service", "etcd-leave.service"));
+            "etcd-aws-cluster", List.of("etcd-in-group.service", "etcd-leave.service", "etcd-watch.service"));
     private static final String NOTE =
             "# The next installation replaces this file. Use 'systemctl edit' to change the unit.\n";
 

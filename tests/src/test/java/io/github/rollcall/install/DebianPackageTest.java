@@ -117,6 +117,6 @@ class DebianPackageTest {
                 unpacked + file,
                 "nginx.service"));
         line.addAll(units);
-        assertThat(run(line.toArray(String[]::new)).lines()).hasSize(7).isEqualTo(units);
+        assertThat(run(line.toArray(String[]::new)).lines()).hasSize(8).isEqualTo(units);
     }
 }

@@ -43,6 +43,18 @@ class SystemdUnitsTest {
     }
 
     @Test
+    void everyUnitAmongTheExamplesIsInstalledWithATool() throws IOException {
+        Path units = folder.resolve("units");
+        for (String tool : List.of("elb-presence", "etcd-presence", "lbmanager", "etcd-aws-cluster", "clustercron")) {
+            SystemdUnits.write(tool, units, SystemdUnits.BIN);
+        }
+
+        assertThat(units.toFile().list())
+                .containsExactlyInAnyOrder(
+                        ToolRunner.root().resolve("examples/systemd").toFile().list());
+    }
+
+    @Test
     void aPathWithSpecialCharactersIsQuoted() throws IOException {
         Path bin = folder.resolve("my tools 100% $HOME `x`");
         Folders.write(bin.resolve("etcd-aws-cluster"), "#!/bin/sh\necho started\n");

@@ -44,8 +44,8 @@ class FreshInstanceTest extends ElbPresenceScene {
             """;
 
     /** In place of etcd: tells what it was given. */
-    private static final String ETCD =
-            "#!/bin/sh\necho \"etcd $ETCD_NAME in $ETCD_DATA_DIR, no proxy for $NO_PROXY\"\nexec sleep infinity\n";
+    private static final String ETCD = "#!/bin/sh\n[ \"$1\" != --version ] || exec echo 'etcd Version: 3.4.23'\n"
+            + "echo \"etcd $ETCD_NAME in $ETCD_DATA_DIR, no proxy for $NO_PROXY\"\nexec sleep infinity\n";
 
     /** A unit of somebody else's. */
     private static final String RUNS = "[Service]\nExecStart=/bin/sleep infinity\n";
