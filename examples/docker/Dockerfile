@@ -10,7 +10,8 @@ ARG BUNDLE
 ADD ${BUNDLE}.tar.gz /image/opt/
 WORKDIR /image
 RUN set -e; mkdir -m 1777 tmp; mkdir bin etc run var; \
-    cp -L /bin/sh "$(command -v readlink)" "$(command -v base64)" bin/; \
+    cp -L /bin/sh /bin/readlink bin/; \
+    for program in /bin/base64 /usr/bin/base64; do [ ! -f $program ] || cp -L $program bin/; done; \
     for part in bin/* opt/*/lib/runtime/bin/java opt/*/lib/runtime/lib/*.so opt/*/lib/runtime/lib/server/*.so; do \
       LD_LIBRARY_PATH=$(echo opt/*/lib/runtime/lib/server) $(echo /lib*/ld-linux*.so.*) --list "$part" || true; \
     done | sed -n 's/.*\(=> \|^\t\)\(\/[^ ]*\) (.*/\2/p' | sort -u | while read -r library; do \
