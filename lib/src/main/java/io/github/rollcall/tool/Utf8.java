@@ -17,14 +17,13 @@ public final class Utf8 {
         // Java itself makes U+FFFD of such letters, JBang a question mark.
         boolean isExact = Boolean.getBoolean("rollcall.exact")
                 || System.getProperty("sun.jnu.encoding", "UTF-8").equals("UTF-8");
-        for (String argument : args) {
-            if (argument.indexOf('\uFFFD') >= 0 || !isExact && argument.indexOf('?') >= 0) {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].indexOf('\uFFFD') >= 0 || (!isExact && args[i].indexOf('?') >= 0)) {
+                // The argument may be a secret, so only its position is shown.
                 throw new RollcallException(
                         ExitCode.USAGE,
-                        // What follows may be a secret.
-                        "'" + argument.replaceFirst("(?s)[?\uFFFD].*", "?...")
-                                + "' may not be what was given: letters that are not UTF-8, or that the locale does"
-                                + " not have, are lost on the way; set LC_ALL=C.UTF-8, and install that locale");
+                        "argument " + (i + 1) + " may have lost characters that are not valid UTF-8 or are not in the"
+                                + " locale; set LC_ALL=C.UTF-8, and install that locale");
             }
         }
     }

@@ -28,6 +28,8 @@ record_environment() {
 # Sets rollcall_options to the user's options for the tool's JVM. A collector among them replaces the serial collector.
 read_own_options() {
   rollcall_options=${ROLLCALL_JAVA_OPTIONS:-}
+  # A file that was saved with Windows line endings leaves a carriage return at the end of the value.
+  rollcall_options=${rollcall_options%[[:space:]]}
   case $rollcall_options in
     *-XX:+Use*GC*) rollcall_options="-XX:-UseSerialGC $rollcall_options" ;;
   esac

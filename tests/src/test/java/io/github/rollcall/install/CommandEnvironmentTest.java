@@ -110,7 +110,7 @@ class CommandEnvironmentTest {
     @EnumSource
     void theToolsOwnVariableOverridesTheScriptsOptions(Way way) {
         Run run = way.clustercron()
-                .env("ROLLCALL_JAVA_OPTIONS", "-Xmx200m  -XX:+UseG1GC -XX:+PrintCommandLineFlags")
+                .env("ROLLCALL_JAVA_OPTIONS", "-Xmx200m  -XX:+UseG1GC -XX:+PrintCommandLineFlags\r")
                 .args("--version")
                 .run();
 

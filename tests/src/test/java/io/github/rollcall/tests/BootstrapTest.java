@@ -127,6 +127,18 @@ class BootstrapTest {
         }
     }
 
+    @Test
+    void anInstalledJbangGetsTheToolsOwnJavaOptions() throws IOException {
+        Run run = beforeAnInstalledJbang(ToolRunner.root())
+                .env("ROLLCALL_JAVA_OPTIONS", "-Xmx200m -Da=b")
+                .args("--quiet", "elb-presence", "--elb", "web")
+                .run();
+
+        assertThat(run.out())
+                .as("%s", run)
+                .startsWith("installed --quiet --runtime-option=-Xmx200m --runtime-option=-Da=b elb-presence@");
+    }
+
     private String givenToJbang(String how) throws IOException {
         Run run = beforeAnInstalledJbang(ToolRunner.root()).args(how.split(" ")).run();
         assertThat(run.exit()).as("%s", run).isEqualTo(3);

@@ -1,6 +1,7 @@
 package io.github.rollcall.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +13,13 @@ class Utf8Test {
         Map<String, String> restored = new HashMap<>(environment);
         Utf8.restoreLocale(restored);
         return restored;
+    }
+
+    @Test
+    void aGarbledArgumentIsNamedOnlyByItsPosition() {
+        assertThatThrownBy(() -> Utf8.check("-v", "--secret-key=abc\uFFFD"))
+                .hasMessageStartingWith("argument 2 may have lost characters")
+                .hasMessageNotContaining("abc");
     }
 
     @Test
