@@ -4,10 +4,13 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 import software.amazon.awssdk.services.elasticloadbalancing.model.InstanceState;
+import software.amazon.awssdk.services.elasticloadbalancing.model.LoadBalancerAttributes;
 
 /** A load balancer of the first generation, known by its name, whose members are instances. Thread-safe. */
 public final class ClassicLoadBalancer implements LoadBalancer {
@@ -68,6 +71,16 @@ public final class ClassicLoadBalancer implements LoadBalancer {
             throw AwsErrors.foreign("an instance without its state");
         }
         return MemberHealth.of(new Member(s.instanceId(), null), s.state(), null, s.description());
+    }
+
+    @Override
+    public Optional<Duration> drainTime() {
+        return Optional.ofNullable(
+                        AwsErrors.translate(() -> client.describeLoadBalancerAttributes(r -> r.loadBalancerName(name)))
+                                .loadBalancerAttributes())
+                .map(LoadBalancerAttributes::connectionDraining)
+                .map(draining -> Boolean.TRUE.equals(draining.enabled()) ? draining.timeout() : Integer.valueOf(0))
+                .map(Duration::ofSeconds);
     }
 
     @Override

@@ -6,12 +6,15 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
@@ -30,8 +33,8 @@ public final class TargetGroupClient implements LoadBalancer {
     private final boolean ofIpv6;
     private final Integer port;
     private final Integer ownPort;
-    /** Of the addresses that were ever in the group, as last seen: whether one is outside the VPC. */
-    private final Map<String, Boolean> outside = new ConcurrentHashMap<>();
+    /** Holds the zone that AWS last listed for each address and port. An empty string stands for no zone. */
+    private final Map<Member, String> zones = new ConcurrentHashMap<>();
 
     private TargetGroupClient(ElasticLoadBalancingV2Client client, TargetGroup group, Integer port) {
         this.client = client;
@@ -63,7 +66,7 @@ public final class TargetGroupClient implements LoadBalancer {
         /** The group's name and port, without the rest of the ARN. */
         @Override
         public String toString() {
-            String name = isArn() ? nameOrArn.replaceFirst(".*targetgroup/([^/]+).*", "$1") : nameOrArn;
+            String name = isArn() ? nameOrArn.replaceFirst("^[^/]*/([^/]+).*", "$1") : nameOrArn;
             return port == null ? name : name + ":" + port;
         }
 
@@ -145,20 +148,48 @@ public final class TargetGroupClient implements LoadBalancer {
 
     @Override
     public MemberHealth health(Member member) {
-        MemberHealth absent = MemberHealth.of(member, "unused", "Target.NotRegistered", null);
         try {
             // AWS knows an address outside the VPC by its zone too, which only the list of all targets has.
-            return describe(ofAddresses ? List.of() : List.of(member)).stream()
-                    .filter(h -> isSame(member, h.member()))
-                    .findFirst()
-                    .map(h -> new MemberHealth(member, h.state(), h.word(), h.description()))
-                    .orElse(absent);
+            return healthIn(describe(ofAddresses ? List.of() : List.of(member)), member);
         } catch (RollcallException f) {
             if (isGone(f)) {
-                return absent;
+                return healthIn(List.of(), member);
             }
             throw f;
         }
+    }
+
+    private MemberHealth healthIn(List<MemberHealth> rows, Member member) {
+        return rows.stream()
+                .filter(h -> isSame(member, h.member()))
+                .findFirst()
+                .map(h -> new MemberHealth(member, h.state(), h.word(), h.description()))
+                .orElseGet(() -> MemberHealth.of(member, "unused", "Target.NotRegistered", null));
+    }
+
+    @Override
+    public PortHealth healthOnAllPorts(Member member) {
+        List<MemberHealth> rows = describe(List.of());
+        List<Integer> otherPorts = rows.stream()
+                .filter(MemberHealth::mayBeRegistered)
+                .map(MemberHealth::member)
+                .filter(row -> row.id().equals(canonical(member.id())) && !isSame(member, row))
+                .map(Member::port)
+                .sorted()
+                .toList();
+        return new PortHealth(healthIn(rows, member), otherPorts);
+    }
+
+    @Override
+    public Optional<Duration> drainTime() {
+        return AwsErrors.translate(() -> client.describeTargetGroupAttributes(r -> r.targetGroupArn(arn)))
+                .attributes()
+                .stream()
+                .filter(attribute -> "deregistration_delay.timeout_seconds".equals(attribute.key()))
+                .map(attribute -> String.valueOf(attribute.value()))
+                .filter(seconds -> seconds.matches("\\d{1,9}"))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+                .findFirst();
     }
 
     private boolean isSame(Member member, Member row) {
@@ -174,8 +205,18 @@ public final class TargetGroupClient implements LoadBalancer {
     }
 
     /** Whether it is an address that was last seen in the group as one outside the group's VPC. */
-    private boolean isOutside(Member member) {
-        return outside.getOrDefault(canonical(member.id()), false);
+    boolean isOutside(Member member) {
+        return EVERYWHERE.equals(zones.get(zoneKey(member)));
+    }
+
+    private Member zoneKey(Member member) {
+        return new Member(canonical(member.id()), member.port() == null ? ownPort : member.port());
+    }
+
+    /** Returns the zone that AWS lists for an address, or null. AWS accepts no zone for an instance ID. */
+    private String listedZone(Member member) {
+        String zone = zones.getOrDefault(zoneKey(member), "");
+        return ofAddresses && !zone.isEmpty() ? zone : null;
     }
 
     /** What is known about every member; where a port was asked for, about those on it. */
@@ -187,17 +228,20 @@ public final class TargetGroupClient implements LoadBalancer {
     }
 
     private List<MemberHealth> describe(List<Member> members) {
+        // The SDK sends an empty list as an empty parameter, and omits the parameter only for null.
+        List<TargetDescription> filter = members.isEmpty() ? null : targets(members, this::listedZone);
         List<TargetHealthDescription> rows = AwsErrors.translate(() ->
-                        client.describeTargetHealth(r -> r.targetGroupArn(arn).targets(targets(members, false))))
+                        client.describeTargetHealth(r -> r.targetGroupArn(arn).targets(filter)))
                 .targetHealthDescriptions();
         List<MemberHealth> healths =
                 rows.stream().map(TargetGroupClient::health).toList();
-        outside.putAll(rows.stream()
-                .map(TargetHealthDescription::target)
-                .collect(Collectors.toMap(
-                        target -> canonical(target.id()),
-                        target -> EVERYWHERE.equals(target.availabilityZone()),
-                        Boolean::logicalOr)));
+        if (ofAddresses) {
+            rows.stream()
+                    .map(TargetHealthDescription::target)
+                    .forEach(target -> zones.put(
+                            zoneKey(new Member(target.id(), target.port())),
+                            Objects.toString(target.availabilityZone(), "")));
+        }
         return healths;
     }
 
@@ -216,27 +260,27 @@ public final class TargetGroupClient implements LoadBalancer {
     @Override
     public void register(List<Member> members) {
         try {
-            register(members, false);
+            register(members, member -> isOutside(member) ? EVERYWHERE : null);
         } catch (RollcallException f) {
             // A ValidationError: there is no code of its own.
             if (!ofAddresses || !f.getMessage().contains("Availability Zone")) {
                 throw f;
             }
-            register(members, true);
+            register(members, member -> EVERYWHERE);
             // AWS may not list them yet when they are deregistered.
-            members.forEach(member -> outside.put(canonical(member.id()), true));
+            members.forEach(member -> zones.put(zoneKey(member), EVERYWHERE));
         }
     }
 
-    private void register(List<Member> members, boolean areOutside) {
+    private void register(List<Member> members, Function<Member, String> zone) {
         AwsErrors.translate(
-                () -> client.registerTargets(r -> r.targetGroupArn(arn).targets(targets(members, areOutside))));
+                () -> client.registerTargets(r -> r.targetGroupArn(arn).targets(targets(members, zone))));
     }
 
     /** An address with another zone than it was registered with is another target, and AWS answers as if that were gone. */
     @Override
     public void deregister(List<Member> members) {
-        if (ofAddresses && !members.stream().allMatch(member -> outside.containsKey(canonical(member.id())))) {
+        if (ofAddresses && !members.stream().allMatch(member -> zones.containsKey(zoneKey(member)))) {
             try {
                 describe(List.of());
             } catch (RollcallException f) {
@@ -247,8 +291,8 @@ public final class TargetGroupClient implements LoadBalancer {
             }
         }
         try {
-            AwsErrors.translate(
-                    () -> client.deregisterTargets(r -> r.targetGroupArn(arn).targets(targets(members, false))));
+            AwsErrors.translate(() ->
+                    client.deregisterTargets(r -> r.targetGroupArn(arn).targets(targets(members, this::listedZone))));
         } catch (RollcallException f) {
             if (!isGone(f) || members.size() != 1) {
                 throw f;
@@ -260,12 +304,12 @@ public final class TargetGroupClient implements LoadBalancer {
         return AwsErrors.code(f).equals("InvalidTarget");
     }
 
-    private List<TargetDescription> targets(List<Member> members, boolean areOutside) {
+    private static List<TargetDescription> targets(List<Member> members, Function<Member, String> zone) {
         return members.stream()
                 .map(m -> TargetDescription.builder()
                         .id(m.id())
                         .port(m.port())
-                        .availabilityZone(areOutside || isOutside(m) ? EVERYWHERE : null)
+                        .availabilityZone(zone.apply(m))
                         .build())
                 .toList();
     }

@@ -87,6 +87,44 @@ class TargetGroupClientTest {
         assertThat(aws.calls("DeregisterTargets")).isEqualTo(2);
     }
 
+    @Test
+    void anAddressIsDeregisteredWithTheZoneThatAwsLists() {
+        String listed = AwsProxy.targetHealth(MEMBER.id(), 80, "healthy", "", "")
+                .replace("</Port>", "</Port><AvailabilityZone>eu-west-1b</AvailabilityZone>");
+        aws.answer(HEALTH, ALWAYS, listed);
+        aws.answer(
+                "DeregisterTargets",
+                ALWAYS,
+                "<DeregisterTargetsResponse><DeregisterTargetsResult/></DeregisterTargetsResponse>");
+
+        group(TargetGroupIpAddressTypeEnum.IPV4).deregister(List.of(new Member(MEMBER.id(), null)));
+
+        assertThat(aws.bodies("DeregisterTargets")).singleElement().asString().contains("AvailabilityZone=eu-west-1b");
+    }
+
+    @Test
+    void listingAllMembersSendsNoEmptyFilter() {
+        aws.answer(HEALTH, ALWAYS, AwsProxy.targetHealth(MEMBER.id(), 80, "healthy", "", ""));
+
+        group(TargetGroupIpAddressTypeEnum.IPV4).health();
+        ClassicLoadBalancer.named(clients(), Moto.shared().classic()).health();
+
+        assertThat(aws.bodies(HEALTH)).singleElement().asString().doesNotContain("Targets");
+        assertThat(aws.bodies("DescribeInstanceHealth"))
+                .singleElement()
+                .asString()
+                .doesNotContain("Instances");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Elb.InternalError,true", "Target.HealthCheckDisabled,false"})
+    void unavailableIsAPassingFaultUnlessChecksAreOff(String reason, boolean isTemporary) {
+        aws.answer(HEALTH, ALWAYS, AwsProxy.targetHealth(MEMBER.id(), 80, "unavailable", reason, ""));
+
+        assertThat(group(TargetGroupIpAddressTypeEnum.IPV4).health(MEMBER).isTemporarilyUnknown())
+                .isEqualTo(isTemporary);
+    }
+
     @ParameterizedTest
     @CsvSource(
             nullValues = "-",
