@@ -16,6 +16,7 @@
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
 //DEPS io.github.rollcall:rollcall:0.3.0
+//DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:elasticloadbalancing
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:sts
@@ -27,14 +28,18 @@
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.ec2.InstanceVpc;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.TimingOptions;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,11 +52,20 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
         header = "Keeps this instance in its load balancers while its service runs.",
         description = {
             "",
-            "Registers this instance with every load balancer and target group that is named, and takes it out again on"
-                    + " SIGTERM or SIGINT, or when COMMAND ends.",
+            "Registers this instance with the named load balancers and target groups. Deregisters it on SIGTERM or"
+                    + " SIGINT, when COMMAND exits, and while a notice selected with --leave-on applies.",
             ""
         },
-        footer = "  elb-presence --elb web --drain-timeout 60s")
+        footer = "  elb-presence --target-group api --drain-timeout 60s --leave-on spot,scale-in",
+        exitCodeList = {
+            "0:success, or a clean stop after a signal",
+            "64:unknown option or malformed value",
+            "69:AWS or the metadata service is unreachable",
+            "70:internal error",
+            "75:throttled, or a wait, deregistration or drain timed out",
+            "77:the credentials or the IAM policy were refused",
+            "78:a load balancer or target group is missing, or the configuration is invalid"
+        })
 class ElbPresence extends Tool {
     @Option(
             names = {"--elb", "--lbname"},
@@ -71,21 +85,33 @@ class ElbPresence extends Tool {
     private Mode mode = new Mode();
 
     static class Mode {
-        @Option(names = "--register-only", description = "Register, and exit when that is accepted; see --wait.")
+        @Option(names = "--register-only", description = "Register and exit. See also --wait.")
         private boolean registerOnly;
 
-        @Option(names = "--deregister-only", description = "Deregister, and exit.")
+        @Option(names = "--deregister-only", description = "Deregister and exit.")
         private boolean deregisterOnly;
 
-        @Option(names = "--status", description = "Print a table of the targets and this instance's health, and exit.")
+        @Option(names = "--status", description = "Print this instance's health in each target and exit.")
         private boolean status;
     }
 
-    @Option(names = "--dry-run", description = "Print what would be done, change nothing, and exit.")
+    @Option(
+            names = "--everywhere",
+            description = "With --deregister-only or --status, find every load balancer and target group of the region"
+                    + " that has this instance, on any port.")
+    private boolean everywhere;
+
+    @Option(names = "--dry-run", description = "Print what would be done and exit without changing anything.")
     private boolean dryRun;
 
     @Mixin
     private TimingOptions timing;
+
+    @Mixin
+    private LeaveOptions leave;
+
+    @Mixin
+    private HookOptions hooks;
 
     @Mixin
     private IdentityOptions identity;
@@ -99,7 +125,7 @@ class ElbPresence extends Tool {
     @Parameters(
             paramLabel = "-- " + COMMAND,
             arity = "0..*",
-            description = "Run COMMAND, be present while it runs, and exit with its code.")
+            description = "Run COMMAND, stay registered while it runs, and exit with its exit code.")
     private List<String> command = new ArrayList<>();
 
     public static void main(String... args) {
@@ -113,22 +139,29 @@ class ElbPresence extends Tool {
         List<String> names = namesOr(elbs, "--elb", "ELB_NAME");
         List<String> groupNames = namesOr(groups, "--target-group", "TARGET_GROUP");
         check(
-                !names.isEmpty() || !groupNames.isEmpty(),
+                everywhere || !names.isEmpty() || !groupNames.isEmpty(),
                 "no load balancer: give --elb NAME or --target-group NAME, or set ELB_NAME or TARGET_GROUP");
         boolean once = mode.registerOnly || mode.deregisterOnly || mode.status || dryRun;
+        AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
         ElbPresenceService service = new ElbPresenceService(
-                aws.clients(identity.metadata()),
+                clients,
                 identity::instance,
                 timing,
-                once ? Shutdown.byCode() : stopOnSignals());
+                once ? Shutdown.byCode() : stopOnSignals(),
+                hooks.lifecycle(leave, identity, clients));
         service.add(names, groupNames.stream().map(Ref::parse).toList());
-        if (dryRun && !mode.status) {
-            String change = mode.deregisterOnly ? "deregister from" : "register with";
-            String then = command.isEmpty() ? "" : " and run " + String.join(" ", command);
-            System.out.println("would " + change + " all of these" + then + ":");
+        if (everywhere) {
+            // The metadata service knows only the VPC of the instance on which this runs.
+            service.addEverywhere(
+                    () -> isGiven("--instance-id") ? Optional.empty() : InstanceVpc.read(identity.metadata()));
         }
-        if (dryRun || mode.status) {
+        if (mode.status) {
             return service.printStatus();
+        } else if (dryRun && mode.deregisterOnly) {
+            System.out.println("would deregister from all of these:");
+            return service.printStatus();
+        } else if (dryRun) {
+            return service.dryRunRegistration(command);
         } else if (mode.registerOnly) {
             return service.registerOnly();
         } else if (mode.deregisterOnly) {
@@ -139,7 +172,7 @@ class ElbPresence extends Tool {
 
     private List<String> namesOr(List<String> given, String option, String variable) {
         String value = environment().getOrDefault(variable, "");
-        boolean fromVariable = given.isEmpty() && !value.isBlank();
+        boolean fromVariable = given.isEmpty() && !value.isBlank() && !everywhere;
         List<String> names = fromVariable ? List.of(value.split(",", -1)) : given;
         if (names.stream().anyMatch(String::isBlank)) {
             throw usage((fromVariable ? variable : option) + " has an empty name in it: expected NAME or NAME,NAME");
@@ -157,6 +190,16 @@ class ElbPresence extends Tool {
             throw usage("there is no command after --");
         } else if (!command.isEmpty() && exits) {
             throw usage("--register-only, --deregister-only and --status run no command");
+        } else if (everywhere && !mode.deregisterOnly && !mode.status) {
+            throw usage("--everywhere needs --deregister-only or --status");
+        } else if (everywhere && (!elbs.isEmpty() || !groups.isEmpty())) {
+            throw usage("--everywhere cannot be combined with --elb or --target-group");
+        } else if (mode.registerOnly && hooks.hasLaunchHook() && !isGiven("--wait")) {
+            throw usage("--register-only needs --wait to complete --launch-hook");
         }
+    }
+
+    private boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 }

@@ -1,5 +1,7 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.process.ChangeHistory;
@@ -7,83 +9,121 @@ import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.process.Status.Level;
-import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** What elb-presence shows of its targets. Thread-safe. @param calls attempts of AWS calls by {@code OPERATION STATUS}, live */
-record PresenceMonitor(
-        Collection<TargetRegistration> targets, Map<String, LongAdder> calls, Shutdown shutdown, ChangeHistory changes)
-        implements Monitored {
+/** Presents the daemon's state for {@code --http}. Thread-safe. */
+@NullMarked
+final class PresenceMonitor implements Monitored {
+    private final PresenceDaemon daemon;
+    private final Lifecycle lifecycle;
+    private final Map<String, LongAdder> awsCalls;
+    private final Shutdown shutdown;
+    private final ChangeHistory changes;
+
+    PresenceMonitor(
+            PresenceDaemon daemon,
+            Lifecycle lifecycle,
+            Map<String, LongAdder> awsCalls,
+            Shutdown shutdown,
+            ChangeHistory changes) {
+        this.daemon = daemon;
+        this.lifecycle = lifecycle;
+        this.awsCalls = awsCalls;
+        this.shutdown = shutdown;
+        this.changes = changes;
+    }
+
     @Override
-    public String notReadyBecause() {
+    public @Nullable String notReadyBecause() {
         if (shutdown.isRequested()) {
             return "stopping";
         }
-        String missing = targets.stream()
-                .filter(target -> !target.isInService() || !target.isSettled())
-                .map(target -> target.label + ": " + wordOrFailure(target))
+        String notice = lifecycle.notReadyBecause();
+        if (notice != null) {
+            return notice;
+        }
+        String reasons = daemon.activities().stream()
+                .filter(activity ->
+                        !(activity instanceof TargetRegistration registration && registration.isConfirmedInService()))
+                .map(activity -> activity.target().label() + ": " + healthOrFailure(activity))
                 .collect(Collectors.joining("\n"));
-        return missing.isEmpty() ? null : missing;
+        return reasons.isEmpty() ? null : reasons;
     }
 
-    private static String wordOrFailure(TargetRegistration target) {
-        RollcallException failure = target.failure.why();
+    private static String healthOrFailure(Activity activity) {
+        Failure failure = activity.failure();
         if (failure != null) {
-            return failure.getMessage();
+            return failure.message();
         }
-        return target.health.word() + (target.isInService() ? ", to be confirmed" : "");
+        Target target = activity.target();
+        return target.health().word() + (target.isInService() ? ", to be confirmed" : "");
     }
 
     @Override
     public Status status() {
         return new Status(
                 shutdown.isRequested() ? "is stopping: " + shutdown.await() : "",
-                List.of(),
-                targets.stream().map(this::subject).toList(),
+                lifecycle.notices(),
+                daemon.activities().stream().map(this::subject).toList(),
                 changes.newestFirst());
     }
 
-    private Status.Subject subject(TargetRegistration target) {
-        RollcallException failure = target.failure.why();
-        MemberHealth health = target.health;
-        Level level = failure != null && !failure.isTransient() || health.state() == State.UNUSED
-                ? Level.ERROR
-                : failure == null && target.isInService() ? Level.OK : Level.WARNING;
+    private Status.Subject subject(Activity activity) {
+        Failure failure = activity.failure();
+        MemberHealth health = activity.target().health();
+        Level level = level(health, failure);
         List<Status.Member> members = health.member() == null
                 ? List.of()
                 : List.of(new Status.Member(
                         health.member().toString(),
-                        !shutdown.isRequested(),
+                        !shutdown.isRequested() && lifecycle.presence() instanceof Presence.Present,
                         health.state() == State.UNKNOWN ? null : health.isRegistered(),
                         level,
                         health.state().words(),
                         health.words()));
         return new Status.Subject(
-                target.label,
+                activity.target().label(),
                 level,
                 health.member() == null ? health.word() : health.state().words(),
                 members,
-                failure == null ? "" : failure.getMessage(),
-                target.failure.retryAt());
+                failure == null ? "" : failure.message(),
+                failure == null ? null : failure.retryAt());
+    }
+
+    private static Level level(MemberHealth health, @Nullable Failure failure) {
+        if (health.state() == State.UNUSED || (failure != null && !failure.why().isTransient())) {
+            return Level.ERROR;
+        }
+        return failure == null && health.state() == State.IN_SERVICE ? Level.OK : Level.WARNING;
     }
 
     @Override
     public void addTo(Metrics metrics) {
-        Metrics.Each<TargetRegistration> each = new Metrics.Each<>("target", () -> targets, target -> target.label);
+        List<Target> targets =
+                daemon.activities().stream().map(Activity::target).toList();
+        Metrics.Each<Target> each = new Metrics.Each<>("target", () -> targets, Target::label);
         metrics.gauge(
-                "rollcall_target_registered", "1 if seen as registered", each, t -> t.health.isRegistered() ? 1 : 0);
+                "rollcall_target_registered",
+                "1 if seen as registered",
+                each,
+                target -> target.health().isRegistered() ? 1 : 0);
         metrics.gauge(
-                "rollcall_target_in_service", "1 if in service, as last seen", each, t -> t.isInService() ? 1 : 0);
+                "rollcall_target_in_service",
+                "1 if in service, as last seen",
+                each,
+                target -> target.isInService() ? 1 : 0);
         metrics.gauge(
                 "rollcall_target_last_seen_timestamp_seconds",
                 "When AWS last answered for the target",
                 each,
-                t -> t.lastSeen.toEpochMilli() / 1_000.0);
-        metrics.awsCalls(calls);
+                target -> target.lastSeen().toEpochMilli() / 1_000.0);
+        metrics.awsCalls(awsCalls);
+        lifecycle.addTo(metrics);
     }
 }

@@ -1,57 +1,75 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How long elb-presence waits for what. Part of its command by {@code @Mixin}. */
-@Command(optionListHeading = "Time:%n")
+/** The timeouts and intervals of elb-presence. Use it as a {@code @Mixin}. */
+@NullMarked
+@Command(optionListHeading = "Timing:%n")
 public final class TimingOptions extends OptionGroup {
-    /** For intervals. */
+    /** This stands for an interval that never elapses. */
     static final Duration NEVER = Duration.ofDays(36_500);
+
+    /** This is the longest deregistration delay that AWS allows, plus a margin. */
+    static final Duration LONGEST_DRAIN = Duration.ofMinutes(65);
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            description = "With --register-only: retry what fails, and wait this long until in service.")
+            description = "With --register-only, retry failures and wait this long for the instance to be in service.")
+    @Nullable
     Duration serviceTimeout;
 
     @Option(
             names = "--drain-timeout",
             paramLabel = "DURATION",
-            description = "After deregistering wait this long for the last requests to be served (default: do not).")
+            description = "After deregistering, wait this long for the drain to finish (default: wait only for a"
+                    + " termination hook).")
     Duration drainTimeout = Duration.ZERO;
 
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
-            description = "After that go on this long: network load balancers send connections for a while yet"
-                    + " (default: do not).")
+            description = "After the drain, wait this much longer, because network load balancers keep sending"
+                    + " connections for a while (default: 0).")
     Duration linger = Duration.ZERO;
 
     @Option(
             names = "--stop-timeout",
             paramLabel = "DURATION",
             defaultValue = "90s",
-            description = "How long a deregistration that fails is retried (default: ${DEFAULT-VALUE}).")
+            description = "How long a failing deregistration is retried (default: ${DEFAULT-VALUE}).")
     Duration stopTimeout = Duration.ofSeconds(90);
 
     @Mixin
     StartupPatience startupPatience = new StartupPatience();
 
-    /** How often to check whether the instance is still registered, and to register it again. */
     Duration reassertInterval = NEVER;
+
+    /** Creates the options with their defaults. */
+    public TimingOptions() {}
 
     @Option(
             names = "--reassert",
             paramLabel = "DURATION",
-            description = "Check this often, and register again when another client removed the instance (default:"
-                    + " never).")
+            description = "Check the registration this often, and register again if another client removed the"
+                    + " instance (default: never).")
     void setReassert(Duration interval) {
-        check(!interval.isZero(), "--reassert is 0: expected more");
+        check(!interval.isZero(), "--reassert is 0: expected more than 0");
         reassertInterval = interval;
+    }
+
+    /** Returns how long to wait for the drain. A termination hook covers the drain even without the option. */
+    Duration drainLimit(Lifecycle lifecycle) {
+        boolean holdsHook = lifecycle.hasTerminationHook() && lifecycle.presence() instanceof Presence.Absent;
+        return holdsHook && drainTimeout.isZero() ? LONGEST_DRAIN : drainTimeout;
     }
 }

@@ -158,8 +158,9 @@ public final class Lifecycle implements AutoCloseable {
      *
      * @param needed how long the drain and the linger take from now
      * @param advice what the operator can change, such as {@code reduce --linger}
+     * @return true if the warning was logged
      */
-    public void warnIfLate(Duration needed, String advice) {
+    public boolean warnIfLate(Duration needed, String advice) {
         if (presence() instanceof Absent absent && absent.deadline() != null && !needed.isZero()) {
             Duration left = Duration.between(Instant.now(), absent.deadline());
             if (needed.compareTo(left) > 0) {
@@ -171,8 +172,10 @@ public final class Lifecycle implements AutoCloseable {
                         absent.reason(),
                         "deadline",
                         absent.deadline());
+                return true;
             }
         }
+        return false;
     }
 
     /** Returns the line for {@code /readyz} while the instance is absent, and null otherwise. */
@@ -190,21 +193,33 @@ public final class Lifecycle implements AutoCloseable {
         report.addTo(metrics);
     }
 
-    /** Stops polling. If a termination hook is due for completion, waits up to 10 seconds for that first. */
-    @Override
-    public void close() {
+    /**
+     * Waits up to 10 seconds for each hook that is due for completion, and then stops polling.
+     *
+     * @return false if a hook may still be waiting
+     */
+    public boolean finish() {
+        boolean areDone = true;
         for (HookClient hook : hooks) {
             BooleanSupplier isDone =
                     () -> isClosed || hook.pending(reader.reading().target(), progress) != Action.COMPLETE;
-            if (hook.hook().kind() == Hook.Kind.TERMINATION && !await(isDone, CLOSE_PATIENCE)) {
+            if (!await(isDone, CLOSE_PATIENCE)) {
                 log.warn(
                         "could not confirm that the lifecycle hook is completed; the instance may wait for its timeout",
                         "hook",
                         hook.hook().name());
+                areDone = false;
             }
         }
         isClosed = true;
         wake();
+        return areDone;
+    }
+
+    /** Calls {@link #finish} and ignores its result. */
+    @Override
+    public void close() {
+        finish();
     }
 
     private void wake() {

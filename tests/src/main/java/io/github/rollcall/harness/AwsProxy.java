@@ -229,6 +229,7 @@ public final class AwsProxy implements AutoCloseable {
                     case ANY -> any(anyUrl());
                     case "ListResourceRecordSets" -> get(urlPathMatching(RECORD_SETS));
                     case "ChangeResourceRecordSets" -> post(urlPathMatching(RECORD_SETS));
+                    case "GetChange" -> get(urlPathMatching("/2013-04-01/change/.*"));
                     default -> any(anyUrl()).withRequestBody(matching("(?s)(.*&)?Action=" + operation + "(&.*)?"));
                 };
         if (inRegion.length == 2) {

@@ -3,6 +3,8 @@ package io.github.rollcall.elbpresence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.elbpresence.TargetDeparture.Limits;
+import io.github.rollcall.elbpresence.TargetDeparture.Result;
 import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.loadbalancer.LoadBalancer;
@@ -16,6 +18,7 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,13 +34,13 @@ class TargetRegistrationTest {
     private final Shutdown shutdown = clock.shutdown();
     private final TimingOptions timing = new TimingOptions();
     private final Balancer web = new Balancer();
-    private final TargetRegistration target = new TargetRegistration(
+    private final Target target = new Target(
             "elb/web",
             this::find,
             () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
-            timing,
-            shutdown,
             new ChangeHistory());
+    private TargetRegistration registration = new TargetRegistration(target, timing, Period.until(shutdown));
+    private final TargetDeparture departure = new TargetDeparture(target, new OtherPorts());
 
     private boolean isLookupThrottled;
 
@@ -50,10 +53,11 @@ class TargetRegistrationTest {
     }
 
     private void keep(Duration idlePoll, Runnable onRound) {
-        target.keepRegistered(idlePoll, TimingOptions.NEVER, () -> {
-            onRound.run();
-            return false;
-        });
+        registration.keepRegistered(idlePoll, onRound);
+    }
+
+    private Result leave(long retryUntil, BooleanSupplier isServing) {
+        return departure.leave(Period.last(shutdown), new Limits(retryUntil, timing.drainTimeout, isServing));
     }
 
     private static Exception error(String code) {
@@ -74,7 +78,7 @@ class TargetRegistrationTest {
             }
         });
 
-        assertThat(target.health.state()).isEqualTo(State.ABSENT);
+        assertThat(target.health().state()).isEqualTo(State.ABSENT);
         assertThat(clock.elapsed()).isLessThanOrEqualTo(MINUTE);
         assertThat(web.registrations).as("a removal stands").isEqualTo(1);
     }
@@ -111,7 +115,7 @@ class TargetRegistrationTest {
         web.begins(State.IN_SERVICE, Duration.ofSeconds(5));
 
         keep(TimingOptions.NEVER, () -> {
-            assertThat(target.isSettled()).as("ready").isEqualTo(web.isRegistered);
+            assertThat(registration.isSettled()).as("ready").isEqualTo(web.isRegistered);
             if (web.isRegistered || clock.elapsed().compareTo(MINUTE) > 0) {
                 shutdown.request("the test is over");
             }
@@ -125,7 +129,7 @@ class TargetRegistrationTest {
     void waitingForServiceDoesNotBelieveHealthFromBefore() {
         web.begins(State.IN_SERVICE, Duration.ofSeconds(5));
 
-        target.keepUntilInService(MINUTE);
+        registration.keepUntilInService(MINUTE);
 
         assertThat(web.registrations).isEqualTo(1);
         assertThat(target.isInService()).isTrue();
@@ -182,7 +186,7 @@ class TargetRegistrationTest {
         Duration drained = Duration.ofSeconds(200);
         web.begins(State.DRAINING, drained);
 
-        target.keepUntilInService(MINUTE.multipliedBy(10));
+        registration.keepUntilInService(MINUTE.multipliedBy(10));
 
         assertThat(target.isInService()).isTrue();
         assertThat(clock.elapsed()).isLessThan(drained.plusSeconds(10));
@@ -194,9 +198,9 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.begins(State.UNUSED, Duration.ofSeconds(seconds));
 
-        target.keepUntilInService(MINUTE.multipliedBy(5));
+        registration.keepUntilInService(MINUTE.multipliedBy(5));
 
-        assertThat(target.health.state()).isEqualTo(last);
+        assertThat(target.health().state()).isEqualTo(last);
         assertThat(clock.elapsed()).isLessThanOrEqualTo(Duration.ofSeconds(waited));
     }
 
@@ -221,20 +225,20 @@ class TargetRegistrationTest {
 
         keepFor(MINUTE);
 
-        assertThat(target.failure.isPermanent()).isFalse();
+        assertThat(registration.hasFailedPermanently()).isFalse();
     }
 
     @Test
     void aGroupDeletedDuringTheDrainIsDrainedAlsoWhenThrottled() {
         timing.drainTimeout = MINUTE;
 
-        int code = target.leave(Long.MAX_VALUE, () -> {
+        Result result = leave(Long.MAX_VALUE, () -> {
             web.isDeleted = true;
             isLookupThrottled = true;
             return true;
         });
 
-        assertThat(code).isEqualTo(ExitCode.OK);
+        assertThat(result).isEqualTo(new Result.Left());
     }
 
     @Test
@@ -243,9 +247,9 @@ class TargetRegistrationTest {
         web.begins(State.DRAINING, MINUTE);
 
         String log = InProcess.logOf(
-                () -> target.leave(Long.MAX_VALUE, () -> clock.elapsed().isZero()));
+                () -> leave(Long.MAX_VALUE, () -> clock.elapsed().isZero()));
 
-        assertThat(log).contains("the drain is not waited for any more: the command has ended");
+        assertThat(log).contains("stopped waiting for the drain because the command has exited");
     }
 
     @Test
@@ -253,7 +257,7 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.shown = State.ABSENT;
 
-        assertThat(target.leave(timing.stopTimeout.toNanos(), () -> false)).isEqualTo(ExitCode.OK);
+        assertThat(leave(timing.stopTimeout.toNanos(), () -> false)).isEqualTo(new Result.Left());
 
         assertThat(web.isRegistered).isFalse();
     }
@@ -263,7 +267,7 @@ class TargetRegistrationTest {
         keepFor(MINUTE);
         web.isDeleted = true;
 
-        assertThat(target.leave(Long.MAX_VALUE, () -> false)).isEqualTo(ExitCode.OK);
+        assertThat(leave(Long.MAX_VALUE, () -> false)).isEqualTo(new Result.Left());
 
         assertThat(web.isRegistered).isFalse();
     }
@@ -283,9 +287,9 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.throttledUntil = Duration.ofSeconds(29);
 
-        int code = target.leave(timing.stopTimeout.toNanos(), () -> false);
+        Result result = leave(timing.stopTimeout.toNanos(), () -> false);
 
-        assertThat(code).isEqualTo(ExitCode.OK);
+        assertThat(result).isEqualTo(new Result.Left());
         assertThat(web.isRegistered).isFalse();
     }
 
@@ -294,7 +298,7 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.throttledUntil = Duration.ofSeconds(20);
 
-        target.leave(timing.stopTimeout.toNanos(), () -> false);
+        leave(timing.stopTimeout.toNanos(), () -> false);
 
         assertThat(web.isRegistered).isFalse();
         assertThat(web.questions).isZero();
@@ -304,19 +308,61 @@ class TargetRegistrationTest {
     void aHealthThatMayNotBeSeenIsSeldomAskedForAndNeverReady() {
         web.isHidden = true;
         keep(TimingOptions.NEVER, () -> {
-            assertThat(target.isSettled()).isFalse();
+            assertThat(registration.isSettled()).isFalse();
             if (clock.elapsed().compareTo(MINUTE.multipliedBy(60)) >= 0) {
                 shutdown.request("the test is over");
             }
         });
         int questions = web.questions;
 
-        assertThat(target.leave(timing.stopTimeout.toNanos(), () -> false)).isEqualTo(ExitCode.OK);
+        assertThat(leave(timing.stopTimeout.toNanos(), () -> false)).isEqualTo(new Result.Left());
 
         assertThat(web.registrations).isEqualTo(1);
         assertThat(web.isRegistered).isFalse();
         // Often in the two minutes of --startup-patience, then every five.
         assertThat(questions).isLessThan(100);
+    }
+
+    @Test
+    void aQuickReturnSurvivesADeregistrationThatShowsLate() {
+        web.isRegistered = true;
+        target.refreshHealth();
+        leave(Long.MAX_VALUE, () -> false);
+        registration = new TargetRegistration(target, timing, Period.until(shutdown));
+
+        keep(TimingOptions.NEVER, () -> {
+            if (clock.elapsed().isZero()) {
+                // AWS has ignored the registration of an address that it is still draining.
+                web.isRegistered = false;
+                web.begins(State.DRAINING, MINUTE);
+            } else if (web.isRegistered || clock.elapsed().compareTo(MINUTE.multipliedBy(2)) > 0) {
+                shutdown.request("the test is over");
+            }
+        });
+
+        assertThat(web.isRegistered).isTrue();
+    }
+
+    @Test
+    void aResumedDepartureRepeatsNoFinishedStep() {
+        timing.drainTimeout = MINUTE;
+        leave(Long.MAX_VALUE, () -> true);
+        int questions = web.questions;
+        web.throttledUntil = TimingOptions.NEVER;
+
+        assertThat(leave(0, () -> true)).isEqualTo(new Result.Left());
+        assertThat(web.questions).isEqualTo(questions);
+    }
+
+    @Test
+    void aDeregistrationThatTimedOutIsRetriedWhileAbsent() {
+        web.isRegistered = true;
+        web.throttledUntil = MINUTE.multipliedBy(10);
+        assertThat(leave(MINUTE.toNanos(), () -> true)).isInstanceOf(Result.NotDeregistered.class);
+
+        departure.keepTrying(Period.until(shutdown));
+
+        assertThat(web.isRegistered).isFalse();
     }
 
     private final class Balancer implements LoadBalancer {

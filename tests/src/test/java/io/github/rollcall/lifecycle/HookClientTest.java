@@ -39,8 +39,6 @@ class HookClientTest {
     }
 
     private HookClient client(Hook.Kind kind, String name) {
-        System.setProperty("aws.accessKeyId", "AKIAROLLCALLTEST");
-        System.setProperty("aws.secretAccessKey", "test");
         Map<String, String> environment = Map.of(
                 "AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST",
                 "AWS_SECRET_ACCESS_KEY", "test",

@@ -99,7 +99,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         Run run = started(option, name, "--aws-retries", "0", "--aws-timeout", "1s")
                 .says("ready");
         assertThat(run.count("retrying")).as("%s", run).isEqualTo(1);
-        assertThat(run.count("works again")).as("%s", run).isEqualTo(1);
+        assertThat(run.count("recovered")).as("%s", run).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -133,7 +133,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(75);
 
         assertThat(run.err())
-                .contains("elb/" + web + ": error: not deregistered, and it may still be registered: "
+                .contains("elb/" + web + ": error: deregistration failed; the instance may still be registered: "
                         + fault.replace("unavailable", "AWS returned a server error"));
         assertThat(aws.calls("DeregisterInstancesFromLoadBalancer")).isGreaterThan(1);
         assertThat(moto.targets(api)).isEmpty();
@@ -148,7 +148,8 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
 
         assertThat(run.signal("TERM").exit()).isEqualTo(75);
 
-        assertThat(run.err()).contains("elb/" + web + ": error: timed out waiting for AWS; it may still be registered");
+        assertThat(run.err())
+                .contains("elb/" + web + ": error: timed out waiting for AWS; the instance may still be registered");
     }
 
     // --- AWS or the metadata service is away at the start
@@ -164,7 +165,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
 
         aws.heal();
 
-        run.says("works again").says("ready");
+        run.says("recovered").says("ready");
         assertThat(moto.members(web)).containsExactly(id);
     }
 
@@ -178,7 +179,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
 
         metadata.is(WELL);
 
-        run.says("works again").says("ready");
+        run.says("recovered").says("ready");
         assertThat(moto.members(web)).containsExactly(id);
     }
 
@@ -202,7 +203,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         Run run = elbPresence("--register-only", "--elb", "web").run();
 
         assertThat(run.exit()).isEqualTo(69);
-        assertThat(run.err()).contains("did not answer in 1s").doesNotContain("hop limit");
+        assertThat(run.err()).contains("did not respond within 1s").doesNotContain("hop limit");
     }
 
     @ParameterizedTest
@@ -223,7 +224,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         Run run = elbPresence("--register-only", "--elb", "web").run();
 
         assertThat(run.exit()).isEqualTo(69);
-        assertThat(run.err()).contains("answered with no instance id");
+        assertThat(run.err()).contains("returned no instance id");
     }
 
     @Test
@@ -425,7 +426,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
 
         assertThat(run.count("refused by AWS")).isEqualTo(2);
         assertThat(run.count("error: refused by AWS")).isOne();
-        assertThat(run.err()).contains("; retrying for 2m after the start (--startup-patience)", "works again");
+        assertThat(run.err()).contains("; retrying for 2m after the start (--startup-patience)", "recovered");
         assertThat(moto.members(web)).containsExactly(id);
     }
 
@@ -453,7 +454,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.err().lines().filter(line -> line.contains("refused by AWS")))
                 .as("%s", run)
                 .hasSize(2);
-        assertThat(run.err()).contains("stopping reason=\"no target can be registered with\"");
+        assertThat(run.err()).contains("stopping reason=\"cannot register with any target\"");
     }
 
     @Test
@@ -476,8 +477,8 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
     private ElbPresenceService service(Supplier<InstanceIdentity> identity, Shutdown shutdown) {
         AwsClients clients = new AwsClients(
                 new AwsClients.Settings(Moto.REGION, aws.url(), Duration.ofSeconds(5), 2),
-                new InstanceMetadataClient(Map.of()),
-                Map.of());
+                new InstanceMetadataClient(Map.of("AWS_EC2_METADATA_DISABLED", "true")),
+                Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test"));
         ElbPresenceService service = new ElbPresenceService(clients, identity, new TimingOptions(), shutdown);
         service.add(List.of("web"), List.of());
         return service;

@@ -114,7 +114,7 @@ class ElbPresenceLeavingTest extends ElbPresenceScene {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(3);
         assertThat(Duration.ofNanos(System.nanoTime() - crashedAt)).isLessThan(Duration.ofSeconds(10));
-        assertThat(run.err()).contains("it may still be registered");
+        assertThat(run.err()).contains("the instance may still be registered");
     }
 
     @Test

@@ -38,7 +38,7 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
 
         assertThat(run.signal("INT").exit()).isEqualTo(130);
 
-        assertThat(run.err()).contains("second signal, ending at once");
+        assertThat(run.err()).contains("second signal, exiting immediately");
         await().until(() -> !command.isAlive());
     }
 

@@ -370,7 +370,7 @@ class ElbPresenceTest extends ElbPresenceScene {
         Run run = started("--target-group", api).says("ready");
 
         assertThat(run.err())
-                .contains("tg/" + api + ": warning: registered, and will get no traffic")
+                .contains("tg/" + api + ": warning: registered but will not receive traffic")
                 .contains(why);
     }
 
@@ -592,7 +592,7 @@ class ElbPresenceTest extends ElbPresenceScene {
         Run run = started("--elb", web).says("ready");
 
         assertThat(run.err())
-                .contains("warning: registered, and will get no traffic")
+                .contains("warning: registered but will not receive traffic")
                 .contains(why);
     }
 }

@@ -1,0 +1,14 @@
+package io.github.rollcall.elbpresence;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The current work on one target, which is a registration or a departure. Any thread may read its state. */
+@NullMarked
+sealed interface Activity permits TargetRegistration, TargetDeparture {
+    Target target();
+
+    /** Returns why the last attempt failed, or null if it succeeded. */
+    @Nullable
+    Failure failure();
+}

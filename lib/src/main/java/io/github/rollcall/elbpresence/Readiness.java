@@ -1,0 +1,49 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.process.Monitoring;
+import io.github.rollcall.tool.Log;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Tells the log and systemd, once per period of presence, that the instance is ready. Not thread-safe. */
+@NullMarked
+final class Readiness {
+    private final List<TargetRegistration> registrations;
+    private final Monitoring monitoring;
+    private final Log log;
+    private boolean isAnnounced;
+
+    Readiness(List<TargetRegistration> registrations, Monitoring monitoring, Log log) {
+        this.registrations = registrations;
+        this.monitoring = monitoring;
+        this.log = log;
+    }
+
+    /** Announces readiness if at least one target works and every other target has settled or refuses. */
+    void announceIfReady() {
+        if (isAnnounced || !registrations.stream().allMatch(each -> each.isSettled() || each.isRefused())) {
+            return;
+        }
+        String present = labels(each -> !each.isRefused() && each.isSettled());
+        String failing = labels(each -> each.isRefused() || !each.isSettled());
+        if (!present.isEmpty()) {
+            isAnnounced = true;
+            log.info("ready", "present", present, "still-trying", failing.isEmpty() ? null : failing);
+            monitoring.ready("present in " + present + (failing.isEmpty() ? "" : ", still trying " + failing));
+        }
+    }
+
+    /** Returns true if every target reports the instance in service. */
+    boolean isInServiceEverywhere() {
+        return registrations.stream().allMatch(TargetRegistration::isConfirmedInService);
+    }
+
+    private String labels(Predicate<TargetRegistration> which) {
+        return registrations.stream()
+                .filter(which)
+                .map(each -> each.target().label())
+                .collect(Collectors.joining(", "));
+    }
+}

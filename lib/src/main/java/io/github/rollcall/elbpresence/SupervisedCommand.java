@@ -1,0 +1,59 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.process.ChildProcess;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Shutdown;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The command that runs alongside the daemon. Its exit stops the daemon. Thread-safe. */
+@NullMarked
+final class SupervisedCommand {
+    /** A command that already received the signal from the terminal has this long to exit before it gets SIGTERM. */
+    private static final Duration TIME_TO_EXIT = Duration.ofSeconds(5);
+
+    private final ChildProcess child;
+    private final Shutdown shutdown;
+
+    /** Starts the command and forwards to it the signals that are no reason to leave. */
+    SupervisedCommand(List<String> command, Shutdown shutdown) {
+        this.shutdown = shutdown;
+        this.child = ChildProcess.start(command);
+        var unused = child.ended().thenAccept(code -> shutdown.request("command ended with " + code));
+        shutdown.beforeHalt(child::kill);
+        shutdown.forwardSignals(child::signal, "HUP", "USR1", "USR2", "WINCH", "CONT");
+    }
+
+    boolean isRunning() {
+        return child.process().isAlive();
+    }
+
+    /** Returns true if the command has failed without a signal to this process. */
+    boolean hasCrashed() {
+        return !isRunning() && child.ended().join() != 0 && shutdown.signal().isEmpty();
+    }
+
+    /** Waits until the command has exited or the time is over. */
+    void awaitExit(Duration limit) {
+        child.endsWithin(limit);
+    }
+
+    /**
+     * Stops the command with the signal that this process received, or else with SIGTERM.
+     *
+     * @param departureCode the exit code for leaving the targets
+     * @return the command's exit code, unless that would hide a failed departure behind a clean exit
+     */
+    int stop(int departureCode) {
+        // SIGHUP would only make a server reload its configuration.
+        String signal = shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM");
+        if (!child.signal(signal)) {
+            child.endsWithin(TIME_TO_EXIT);
+            child.signal("TERM");
+        }
+        int code = child.ended().join();
+        boolean isClean = code == ExitCode.OK || code == Shutdown.codeOf(signal);
+        return isClean && departureCode != ExitCode.OK ? departureCode : code;
+    }
+}

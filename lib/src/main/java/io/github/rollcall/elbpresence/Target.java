@@ -1,0 +1,219 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.elbpresence.Failure.Contact;
+import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.PortHealth;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This instance in one load balancer or target group. It makes single calls and remembers their results.
+ *
+ * <p>Thread-safe. Changes are sent one at a time, so a deregistration cannot overtake a registration. A slow health
+ * request does not delay a change.
+ */
+@NullMarked
+final class Target {
+    /** The load balancer as it was looked up, and the form in which this instance is its member. */
+    private record Resolved(LoadBalancer loadBalancer, Member member) {}
+
+    /** The sequence number orders the requests, so that a late response does not replace a newer one. */
+    private record Observation(long sequence, MemberHealth health, Instant time) {}
+
+    private final String label;
+    private final Log log;
+    private final Supplier<LoadBalancer> finder;
+    private final Supplier<InstanceIdentity> identity;
+    private final ChangeHistory changes;
+    private final Object changeLock = new Object();
+    private final AtomicLong requests = new AtomicLong();
+    private final AtomicReference<Observation> observation = new AtomicReference<>(
+            new Observation(0, new MemberHealth(null, State.UNKNOWN, "not checked yet", ""), Instant.EPOCH));
+
+    private volatile @Nullable Resolved resolved;
+    private volatile @Nullable Member member;
+    private volatile Contact contact = Contact.NEVER_REGISTERED;
+
+    /**
+     * Creates a target without making a call.
+     *
+     * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
+     * @param finder looks up the load balancer
+     */
+    Target(String label, Supplier<LoadBalancer> finder, Supplier<InstanceIdentity> identity, ChangeHistory changes) {
+        this.label = label;
+        this.log = Log.of(label);
+        this.finder = finder;
+        this.identity = identity;
+        this.changes = changes;
+    }
+
+    /** Makes a call. If the load balancer is not found, looks it up once more, because it may have been recreated. */
+    private <T> T call(Function<Resolved, T> request) {
+        Resolved cached = resolved;
+        try {
+            return request.apply(cached == null ? resolve() : cached);
+        } catch (RollcallException e) {
+            if (!AwsErrors.isNotFound(e)) {
+                throw e;
+            }
+            resolved = null;
+            if (cached == null) {
+                throw e;
+            }
+            return call(request);
+        }
+    }
+
+    private Resolved resolve() {
+        LoadBalancer loadBalancer = finder.get();
+        Resolved found = new Resolved(loadBalancer, loadBalancer.member(identity.get()));
+        member = found.member;
+        resolved = found;
+        return found;
+    }
+
+    MemberHealth refreshHealth() {
+        long sequence = requests.incrementAndGet();
+        return observe(sequence, call(found -> found.loadBalancer.health(found.member)));
+    }
+
+    /** Refreshes the health with one call that also lists the other ports on which the instance is registered. */
+    PortHealth refreshHealthOnAllPorts() {
+        long sequence = requests.incrementAndGet();
+        PortHealth ports = call(found -> found.loadBalancer.healthOnAllPorts(found.member));
+        observe(sequence, ports.own());
+        return ports;
+    }
+
+    private MemberHealth observe(long sequence, MemberHealth health) {
+        Observation next = new Observation(sequence, health, Instant.now());
+        observation.updateAndGet(last -> last.sequence > sequence ? last : next);
+        if (health.isRegistered()) {
+            contact = Contact.MAY_BE_REGISTERED;
+        }
+        return health;
+    }
+
+    /** Registers the instance unless the period is over, and returns whether AWS has accepted a registration. */
+    boolean register(Period period) {
+        synchronized (changeLock) {
+            try {
+                if (!change(period, found -> found.loadBalancer.register(List.of(found.member)))) {
+                    return false;
+                }
+            } catch (RollcallException e) {
+                // AWS may have processed a request whose response was lost.
+                contact = e.isTransient() ? Contact.MAY_BE_REGISTERED : contact;
+                throw e;
+            }
+            contact = Contact.MAY_BE_REGISTERED;
+            logChange("registered");
+            return true;
+        }
+    }
+
+    /** Deregisters the instance unless the period is over, and returns whether AWS has accepted a deregistration. */
+    boolean deregister(Period period) {
+        synchronized (changeLock) {
+            if (!change(period, found -> found.loadBalancer.deregister(List.of(found.member)))) {
+                return false;
+            }
+            if (health().isRegistered()) {
+                observe(requests.incrementAndGet(), new MemberHealth(member, State.DRAINING, "deregistered", ""));
+            }
+            logChange("deregistered");
+            return true;
+        }
+    }
+
+    private boolean change(Period period, Consumer<Resolved> request) {
+        return !period.isOver()
+                && call(found -> {
+                    // The lookup can take long enough for the goal to change.
+                    if (period.isOver()) {
+                        return false;
+                    }
+                    request.accept(found);
+                    return true;
+                });
+    }
+
+    private void logChange(String event) {
+        log.info(event, "member", member);
+        addToHistory(event, "done");
+    }
+
+    /** Adds a change of this instance's membership to the status page. */
+    void addToHistory(String event, String outcome) {
+        changes.add(label, event + " " + member, outcome);
+    }
+
+    /** Returns how long the load balancer drains a member, or nothing if that cannot be read. */
+    Optional<Duration> drainTime() {
+        try {
+            return call(found -> found.loadBalancer.drainTime());
+        } catch (RollcallException e) {
+            log.debug("cannot read the deregistration delay: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    String label() {
+        return label;
+    }
+
+    Log log() {
+        return log;
+    }
+
+    /** Returns the form in which this instance is a member, or null if the load balancer was never found. */
+    @Nullable
+    Member member() {
+        return member;
+    }
+
+    /** Returns true if the load balancer was found and has not been reported as deleted since. */
+    boolean exists() {
+        return resolved != null;
+    }
+
+    Contact contact() {
+        return contact;
+    }
+
+    /** Returns the last known health. */
+    MemberHealth health() {
+        return latest().health;
+    }
+
+    Instant lastSeen() {
+        return latest().time;
+    }
+
+    private Observation latest() {
+        return Objects.requireNonNull(observation.get());
+    }
+
+    boolean isInService() {
+        return health().state() == State.IN_SERVICE;
+    }
+}

@@ -1,0 +1,56 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Tool;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs one task per target, each on its own thread, so that a failing target delays no other. Not thread-safe. */
+@NullMarked
+final class TargetTasks {
+    private final Map<Target, CompletableFuture<Integer>> exitCodes = new LinkedHashMap<>();
+
+    /** Starts a task that returns an exit code. An exception is logged and turned into an exit code. */
+    void start(Target target, IntSupplier task) {
+        CompletableFuture<Integer> code = CompletableFuture.supplyAsync(
+                () -> exitCodeOf(target, task),
+                work -> new DaemonThreads(target.label()).newThread(work).start());
+        exitCodes.put(target, code);
+    }
+
+    private static int exitCodeOf(Target target, IntSupplier task) {
+        try {
+            return task.getAsInt();
+        } catch (RollcallException e) {
+            target.log().trace(e);
+            target.log().error(String.valueOf(e.getMessage()));
+            return e.exit();
+        } catch (RuntimeException | Error e) {
+            return Tool.internalError(target.log(), e);
+        }
+    }
+
+    /** Returns a future that completes when every task has finished. */
+    CompletableFuture<Void> all() {
+        return CompletableFuture.allOf(exitCodes.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Stops waiting for a target's task, and returns true if it had not finished. Its exit code is then 75. */
+    boolean abandon(Target target) {
+        CompletableFuture<Integer> code = exitCodes.get(target);
+        return code != null && code.complete(ExitCode.TEMPORARY);
+    }
+
+    /** Waits for every task and returns the highest exit code. */
+    int worstExitCode() {
+        return exitCodes.values().stream()
+                .mapToInt(CompletableFuture::join)
+                .max()
+                .orElse(ExitCode.OK);
+    }
+}

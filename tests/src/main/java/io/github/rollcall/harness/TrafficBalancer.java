@@ -1,0 +1,176 @@
+package io.github.rollcall.harness;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A load balancer with one target group that forwards real requests. It stands in for the group's registration and
+ * health calls, and sends each request to the port of the next member on the loopback address.
+ *
+ * <p>As in AWS, a deregistered member keeps receiving new requests for a while and is shown as draining meanwhile. A
+ * member can be registered on several ports. There are no health checks, because they take longer than the events
+ * that tests simulate. Thread-safe.
+ */
+@NullMarked
+public final class TrafficBalancer implements AutoCloseable {
+    /** The group's own port, which is also that of {@link Moto#targetGroup}. */
+    public static final int GROUP_PORT = 8080;
+
+    private record Member(String id, int port) {}
+
+    private final HttpServer server;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Set<Member> members = new LinkedHashSet<>();
+    private final Map<Member, Long> deregisteredAt = new HashMap<>();
+    private Duration delay = Duration.ZERO;
+    private int turn;
+
+    /** Starts it, and makes the proxy send it the registration and health calls of every target group. */
+    public TrafficBalancer(AwsProxy aws) {
+        try {
+            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.setExecutor(threads);
+        server.createContext("/", this::handleApiCall);
+        server.createContext("/traffic", this::forward);
+        server.start();
+        URI api = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        List.of("RegisterTargets", "DeregisterTargets", "DescribeTargetHealth")
+                .forEach(operation -> aws.route(operation, api));
+    }
+
+    /** Sets how long a deregistration takes to have an effect. This also applies to drains that are in progress. */
+    public synchronized TrafficBalancer deregistrationDelay(Duration time) {
+        delay = time;
+        return this;
+    }
+
+    /** Returns the URL for clients. A request gets status 502 if its member does not respond, or 503 without members. */
+    public URI url() {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/traffic");
+    }
+
+    /** Returns the members that are registered and not draining, as {@code ID:PORT}. */
+    public synchronized List<String> registered() {
+        return members.stream()
+                .filter(member -> !deregisteredAt.containsKey(member))
+                .map(member -> member.id + ":" + member.port)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+
+    private synchronized List<Member> routed() {
+        long now = System.nanoTime();
+        members.removeIf(member -> deregisteredAt.containsKey(member)
+                && now - deregisteredAt.getOrDefault(member, now) >= delay.toNanos());
+        return List.copyOf(members);
+    }
+
+    private synchronized Optional<Member> next() {
+        List<Member> routed = routed();
+        return routed.isEmpty() ? Optional.empty() : Optional.of(routed.get(turn++ % routed.size()));
+    }
+
+    private void forward(HttpExchange exchange) throws IOException {
+        Optional<Member> member = next();
+        if (member.isEmpty()) {
+            respond(exchange, 503, "no member");
+            return;
+        }
+        HttpURLConnection backend = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + member.get().port).toURL().openConnection(Proxy.NO_PROXY);
+        String body;
+        try (InputStream in = backend.getInputStream()) {
+            body = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            respond(exchange, 502, "bad gateway");
+            return;
+        }
+        respond(exchange, 200, body);
+    }
+
+    private void handleApiCall(HttpExchange exchange) throws IOException {
+        Map<String, String> form = new HashMap<>();
+        for (String pair :
+                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8).split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            form.put(parts[0], parts.length == 2 ? URLDecoder.decode(parts[1], StandardCharsets.UTF_8) : "");
+        }
+        String action = form.getOrDefault("Action", "");
+        Set<Member> named = new LinkedHashSet<>();
+        for (int i = 1; form.containsKey("Targets.member." + i + ".Id"); i++) {
+            String prefix = "Targets.member." + i;
+            named.add(new Member(
+                    form.getOrDefault(prefix + ".Id", ""),
+                    Integer.parseInt(form.getOrDefault(prefix + ".Port", String.valueOf(GROUP_PORT)))));
+        }
+        respond(
+                exchange,
+                200,
+                "<%1$sResponse><%1$sResult>%2$s</%1$sResult></%1$sResponse>".formatted(action, apply(action, named)));
+    }
+
+    private synchronized String apply(String action, Set<Member> named) {
+        List<Member> routed = routed();
+        if (action.equals("RegisterTargets")) {
+            members.addAll(named);
+            deregisteredAt.keySet().removeAll(named);
+            return "";
+        }
+        if (action.equals("DeregisterTargets")) {
+            named.forEach(member -> deregisteredAt.putIfAbsent(member, System.nanoTime()));
+            return "";
+        }
+        return (named.isEmpty() ? routed : named)
+                .stream()
+                        .map(this::describe)
+                        .collect(Collectors.joining("", "<TargetHealthDescriptions>", "</TargetHealthDescriptions>"));
+    }
+
+    private synchronized String describe(Member member) {
+        String health = "<State>healthy</State>";
+        if (!members.contains(member)) {
+            health = "<State>unused</State><Reason>Target.NotRegistered</Reason>";
+        } else if (deregisteredAt.containsKey(member)) {
+            health = "<State>draining</State><Reason>Target.DeregistrationInProgress</Reason>";
+        }
+        return "<member><Target><Id>%s</Id><Port>%d</Port></Target><TargetHealth>%s</TargetHealth></member>"
+                .formatted(member.id, member.port, health);
+    }
+
+    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
+        try (exchange) {
+            byte[] body = text.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+}
