@@ -1,6 +1,6 @@
 #cloud-config
-# As elb-presence.yaml, with JBang and the catalog of your web server, where the image has a JDK or may fetch one: JBang is fetched
-# from jbang.dev, libraries from Maven Central, Rollcall from your server. `./jbang publish` writes your URL into this file.
+# Like elb-presence.yaml, but installs the tool with JBang instead of a bundle. It downloads JBang from jbang.dev, the
+# libraries from Maven Central and Rollcall from your web server. `./jbang publish` writes your URL into this file.
 package_update: true
 # For Debian and Ubuntu. On Amazon Linux 2023: java-17-amazon-corretto-devel, no curl (curl-minimal is there).
 packages:
@@ -14,6 +14,10 @@ write_files:
 runcmd:
   - |
     set -e
+    # On Ubuntu 22.04 the default JDK is Java 11.
+    has_jdk() { javac -version 2>&1 | grep -Eq '^javac (1[7-9]|[2-9][0-9])'; }
+    has_jdk || DEBIAN_FRONTEND=noninteractive apt-get install -y openjdk-17-jdk-headless || true
+    has_jdk || { echo 'Rollcall needs JDK 17 or later: install one, or use a bundle' >&2; exit 1; }
     export HOME=/root
     curl -fsSL --retry 10 --retry-connrefused https://sh.jbang.dev | bash -s - app setup
     export PATH=$HOME/.jbang/bin:$PATH
@@ -22,5 +26,5 @@ runcmd:
     jbang trust add https://rollcall.example.com/
     jbang install@$catalog --from $catalog --systemd elb-presence
     systemctl daemon-reload
-    # Amazon Linux does not enable what it installs: after a reboot nginx would be off, and the instance out.
+    # Amazon Linux does not enable a service when it is installed, so nginx would not start after a reboot.
     systemctl enable --now --no-block nginx elb-presence@nginx

@@ -1,8 +1,8 @@
 #cloud-config
-# An instance that serves with nginx and is in the load balancer "web" while nginx runs. Its role needs
-# examples/iam/elb-presence.json.
-# A bundle of the tool from your web server, with its own Java: the tool needs nothing else. `./jbang publish` makes it, and
-# writes your URL and the version into this file.
+# Runs nginx and keeps the instance in the classic load balancer "web". The unit sets --leave-on spot,scale-in, so the
+# instance also leaves on a Spot notice or a scale-in. Its role needs examples/iam/elb-presence.json.
+# The tool is a bundle from your web server and includes its own Java. `./jbang publish` builds the bundle, and writes
+# your URL and the version into this file.
 package_update: true
 # For Debian and Ubuntu. On Amazon Linux 2023: no curl (curl-minimal is there).
 packages:
@@ -24,5 +24,5 @@ runcmd:
     ln -sf /opt/elb-presence-VERSION/bin/elb-presence /usr/local/bin/elb-presence
     cp /opt/elb-presence-VERSION/lib/systemd/system/*.service /etc/systemd/system/
     systemctl daemon-reload
-    # Amazon Linux does not enable what it installs: after a reboot nginx would be off, and the instance out.
+    # Amazon Linux does not enable a service when it is installed, so nginx would not start after a reboot.
     systemctl enable --now --no-block nginx elb-presence@nginx
