@@ -104,7 +104,7 @@ public final class AwsClients {
         Runnable work = () -> {
             try {
                 AwsEnvironment environment = new AwsEnvironment(System.getenv());
-                ClientFactory.warmUp(builder.get(), environment.proxies());
+                ClientFactory.warmUp(builder.get(), environment);
                 if (!AwsConfiguration.usesPlainHttp(environment)) {
                     HttpsURLConnection.getDefaultSSLSocketFactory();
                 }

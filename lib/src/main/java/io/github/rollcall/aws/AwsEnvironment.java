@@ -85,7 +85,7 @@ final class AwsEnvironment {
     }
 
     static Optional<String> property(String name) {
-        return filled(Optional.ofNullable(System.getProperty(name)));
+        return filled(Optional.ofNullable(SdkProfileGuard.property(name)));
     }
 
     /** Returns true if the key variables of the original tools are both set. */

@@ -42,7 +42,7 @@ final class ClientFactory {
 
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
             B builder, String region, AwsCredentialsProvider credentials, ExecutionInterceptor... guards) {
-        return AwsErrors.configuring(() -> {
+        return AwsErrors.configuring(() -> SdkProfileGuard.build(() -> {
             Optional.ofNullable(settings.endpoint())
                     .or(() -> configuration.endpoint(service(builder), region))
                     .ifPresent(builder::endpointOverride);
@@ -62,17 +62,19 @@ final class ClientFactory {
                 List.of(guards).forEach(c::addExecutionInterceptor);
             });
             return connected(builder, settings.attemptTimeout(), proxies);
-        });
+        }));
     }
 
-    /** Builds and discards a client, to load the classes that the first real client needs. It reads no files. */
+    /** Builds and discards a client, to load the classes that the first real client needs. */
     static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> void warmUp(
-            B builder, ProxyVariables proxies) {
+            B builder, AwsEnvironment environment) {
+        // This rejects a huge file before the SDK reads it without a limit.
+        var unused = new AwsFiles(environment);
         builder.region(Region.US_EAST_1)
                 .credentialsProvider(AnonymousCredentialsProvider.create())
                 .overrideConfiguration(c ->
                         c.defaultProfileFile(AwsConfiguration.sdkProfile("")).defaultProfileName("default"));
-        connected(builder, Duration.ofSeconds(1), proxies);
+        SdkProfileGuard.build(() -> connected(builder, Duration.ofSeconds(1), environment.proxies()));
     }
 
     /** Returns the name of a service without spaces, such as {@code ElasticLoadBalancingV2}. */

@@ -52,6 +52,8 @@ final class StatusServer implements AutoCloseable {
             "sun.net.httpserver.maxReqTime", "10",
             "sun.net.httpserver.maxRspTime", "120");
 
+    private static final int BACKLOG = 512;
+
     private record Response(int code, String type, String text) {}
 
     private final Log log = Log.of("http");
@@ -75,7 +77,7 @@ final class StatusServer implements AutoCloseable {
         this.daemon = daemon;
         metrics = new Metrics(tool, daemon);
         JDK_LIMITS.forEach(System.getProperties()::putIfAbsent);
-        server = HttpServer.create(address, 0);
+        server = HttpServer.create(address, BACKLOG);
         server.setExecutor(threads);
         serve("/", this::page);
         serve("/events", x -> new Response(200, "text/event-stream", event(x)));

@@ -30,6 +30,13 @@ final class HelpPage extends Help {
         return list(own) + groups;
     }
 
+    /** The next heading starts with a blank line, so the description does not need to end with one. */
+    @Override
+    public String description(Object... parameters) {
+        String text = super.description(parameters);
+        return text.isBlank() ? "" : text.stripTrailing() + System.lineSeparator();
+    }
+
     @Override
     public String footerHeading(Object... parameters) {
         return hasExample() ? super.footerHeading(parameters) : "";
@@ -58,7 +65,7 @@ final class HelpPage extends Help {
         UsageMessageSpec usage = mixin.usageMessage();
         return createHeading("%n" + usage.optionListHeading())
                 + list(options)
-                + createHeading(String.join("%n", usage.footer()));
+                + createHeading(usage.footer().length == 0 ? "" : String.join("%n", usage.footer()) + "%n");
     }
 
     private String list(List<OptionSpec> options) {

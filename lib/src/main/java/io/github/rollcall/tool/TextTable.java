@@ -18,9 +18,7 @@ public final class TextTable {
     public TextTable row(Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
-            String text = cell == null
-                    ? ""
-                    : cell.toString().replaceAll("\\p{Cntrl}", " ").strip();
+            String text = cell == null ? "" : Printable.escape(cell.toString()).strip();
             row.add(text.isEmpty() ? "-" : text);
         }
         rows.add(row);

@@ -292,6 +292,18 @@ class AwsClientsTest {
     }
 
     @Test
+    void aFileThatTheSdkCannotParseBlocksNoCall(@TempDir Path folder) throws IOException {
+        Path config = Files.writeString(folder.resolve("config"), "[profile unused]\n  region = eu-west-1\n");
+        System.setProperty("aws.configFile", config.toString());
+
+        elb(0).describeLoadBalancers();
+
+        assertThat(aws.calls(READ)).isOne();
+        assertThat(System.getProperty("aws.configFile")).isEqualTo(config.toString());
+        assertThat(System.getProperty("aws.sharedCredentialsFile")).isNull();
+    }
+
+    @Test
     void halfOfTheOriginalsKeysIsNone() {
         clients(0, Map.of("AWS_ACCESS_KEY", "half"))
                 .client(ElasticLoadBalancingClient.builder())

@@ -115,6 +115,15 @@ class StatusServerTest {
     }
 
     @Test
+    void probesMayHaveATrailingSlash() throws Exception {
+        for (String path : List.of("/healthz", "/readyz", "/metrics")) {
+            assertThat(get(path + "/").statusCode()).isEqualTo(200);
+            assertThat(get(path + "/").body()).isEqualTo(get(path).body());
+            assertThat(get(path + "x").statusCode()).isEqualTo(404);
+        }
+    }
+
+    @Test
     void changesNothing() throws Exception {
         HttpRequest post = HttpRequest.newBuilder(uri("/status.json"))
                 .POST(HttpRequest.BodyPublishers.ofString("{}"))

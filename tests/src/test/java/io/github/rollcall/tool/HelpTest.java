@@ -2,11 +2,15 @@ package io.github.rollcall.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.harness.InProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** What a person sees who asks for help, or mistypes. */
 class HelpTest {
@@ -59,6 +63,65 @@ class HelpTest {
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.err()).contains("which containers? Give --container NAME, or --all");
+    }
+
+    @Command(
+            name = "mine",
+            version = "mine 1.2",
+            subcommands = {WithExample.class, WithoutExample.class})
+    static final class Mine extends Tool {
+        @Override
+        public Integer call() {
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "with", footer = "  mine with --region eu-west-1")
+    static final class WithExample extends Subcommand {}
+
+    @Command(name = "without")
+    static final class WithoutExample extends Subcommand {}
+
+    abstract static class Subcommand extends Tool {
+        @Mixin
+        AwsOptions aws;
+
+        @Option(names = "--setter-c")
+        void c(String value) {}
+
+        @Option(names = "--setter-a")
+        void a(String value) {}
+
+        @Option(names = "--setter-b")
+        void b(String value) {}
+
+        @Override
+        public Integer call() {
+            return ExitCode.OK;
+        }
+    }
+
+    private static String mine(String... args) {
+        return InProcess.of(Mine::new).args(args).run().out();
+    }
+
+    @Test
+    void aUsersToolPrintsItsOwnVersion() {
+        assertThat(mine("--version")).isEqualTo("mine 1.2\n");
+        assertThat(mine("without", "--version")).isEqualTo("mine 1.2\n");
+    }
+
+    @Test
+    void aSubcommandShowsItsOwnExampleOrNone() {
+        assertThat(mine("with", "--help")).endsWith("\nExample:\n  mine with --region eu-west-1\n");
+        assertThat(mine("without", "--help")).doesNotContain("Example:").containsOnlyOnce("Variables:");
+    }
+
+    @Test
+    void optionsOnSettersHaveAFixedOrder() {
+        assertThat(mine("with", "--help"))
+                .containsSubsequence("--setter-a", "--setter-b", "--setter-c")
+                .containsSubsequence("--region", "--endpoint-url", "--aws-timeout", "--aws-retries");
     }
 
     @Test

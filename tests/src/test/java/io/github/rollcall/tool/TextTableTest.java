@@ -22,6 +22,6 @@ class TextTableTest {
 
     @Test
     void aCellIsOneLine() {
-        assertThat(new TextTable("A").row("x\ny")).hasToString("A\nx y\n");
+        assertThat(new TextTable("A").row("x\ny")).hasToString("A\nx\\ny\n");
     }
 }

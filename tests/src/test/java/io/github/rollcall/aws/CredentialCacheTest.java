@@ -1,0 +1,76 @@
+package io.github.rollcall.aws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+
+/** Renewal in a daemon, with a source that issues credentials for one hour. */
+class CredentialCacheTest {
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private CredentialSource source = new CredentialSource.Command("default", "true");
+    private boolean isFailing;
+    private int fetches;
+    private final CredentialCache cache = new CredentialCache(() -> source, () -> now);
+
+    private String keyAfter(Duration time) {
+        now = now.plus(time);
+        return cache.get(selected -> {
+                    fetches++;
+                    if (isFailing) {
+                        throw new RollcallException(ExitCode.TEMPORARY, "throttled");
+                    }
+                    return new ExpiringCredentials(
+                            AwsBasicCredentials.create("key" + fetches, "secret"), now.plus(Duration.ofHours(1)));
+                })
+                .accessKeyId();
+    }
+
+    @Test
+    void credentialsAreRenewedBeforeTheyExpire() {
+        assertThat(keyAfter(Duration.ZERO)).isEqualTo("key1");
+        assertThat(keyAfter(Duration.ofMinutes(54))).isEqualTo("key1");
+        assertThat(keyAfter(Duration.ofMinutes(2))).isEqualTo("key2");
+    }
+
+    @Test
+    void aFailedRenewalKeepsValidCredentialsOnly() {
+        keyAfter(Duration.ZERO);
+        isFailing = true;
+
+        assertThat(keyAfter(Duration.ofMinutes(56))).isEqualTo("key1");
+        assertThat(keyAfter(Duration.ofSeconds(1))).isEqualTo("key1");
+        assertThat(fetches).as("not every call repeats the renewal").isEqualTo(2);
+        assertThatThrownBy(() -> keyAfter(Duration.ofMinutes(5))).hasMessage("throttled");
+
+        isFailing = false;
+        assertThat(keyAfter(Duration.ZERO)).isEqualTo("key4");
+    }
+
+    @Test
+    void anInstanceRoleOutlastsAnOutageUntilAwsRejectsIt() {
+        source = new CredentialSource.InstanceRole();
+        keyAfter(Duration.ZERO);
+        isFailing = true;
+
+        assertThat(keyAfter(Duration.ofHours(2))).isEqualTo("key1");
+
+        cache.invalidate();
+        assertThatThrownBy(() -> keyAfter(Duration.ZERO)).hasMessage("throttled");
+    }
+
+    @Test
+    void aProfileThatVanishesIsNotReplacedByTheInstance() {
+        keyAfter(Duration.ZERO);
+        source = new CredentialSource.InstanceRole();
+        cache.invalidate();
+
+        assertThatThrownBy(() -> keyAfter(Duration.ZERO)).hasMessageContaining("configured AWS credentials");
+        assertThat(fetches).isOne();
+    }
+}
