@@ -1,5 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//DESCRIPTION etcd-presence beside the same job done with docker events and etcdctl in a shell script.
+//DESCRIPTION etcd-presence: from a container to its target group, and beside a shell script with docker events and
+// etcdctl.
 //JAVA 17+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
@@ -18,6 +19,7 @@
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.harness.ContainerTargetGroup;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.EtcdWatcher;
@@ -31,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -60,18 +63,31 @@ class EtcdPresenceBench {
             """;
 
     public static void main(String... args) throws Exception {
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 20;
-        String levels = System.getenv().getOrDefault("ROLLCALL_BENCH_CONTAINERS", "1,100,1000");
-        int idleSeconds = Integer.parseInt(System.getenv().getOrDefault("ROLLCALL_BENCH_IDLE", "60"));
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 10;
+        String levels = System.getenv().getOrDefault("ROLLCALL_BENCH_CONTAINERS", "1,20");
+        int idleSeconds = Integer.parseInt(System.getenv().getOrDefault("ROLLCALL_BENCH_IDLE", "5"));
         Measurements reaction = new Measurements();
         Measurements idle = new Measurements();
         // Without its proxies, of which each port of each container would have two processes.
         try (DockerServer docker = DockerServer.start("--userland-proxy=false");
                 EtcdServer etcd = EtcdServer.start()) {
             docker.docker(
-                    "create", "--name", "probe", "-p", "80", DockerServer.IMAGE, "/bin/busybox", "sleep", "1000000");
+                    "create",
+                    "--name",
+                    "probe",
+                    "--label",
+                    "rollcall.announce=alb/us-east-1/" + ContainerTargetGroup.NAME + "/multiple",
+                    "-p",
+                    "80",
+                    DockerServer.IMAGE,
+                    "/bin/busybox",
+                    "sleep",
+                    "1000000");
+            System.out.printf(
+                    "etcd-presence --announce and lbmanager, %d starts and ends of a container%n%s%n",
+                    runs, chain(docker, etcd, runs));
             int there = 0;
-            for (String level : levels.split(",")) {
+            for (String level : levels.isBlank() ? new String[0] : levels.split(",")) {
                 int containers = Integer.parseInt(level);
                 IntStream.range(there, containers).parallel().forEach(n -> docker.runContainer("c" + n, "-p", "80"));
                 there = containers;
@@ -83,6 +99,7 @@ class EtcdPresenceBench {
                             .env("ETCDCTL_API", "3")
                             .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
                     String who = c.getKey() + ", " + containers + " running";
+                    System.err.println("measuring " + who);
                     measure(reaction, idle, who, tool, root, containers, runs, idleSeconds, docker, etcd);
                 }
             }
@@ -90,6 +107,45 @@ class EtcdPresenceBench {
         System.out.printf("etcd-presence, %d starts and ends of a container%n%s%n", runs, reaction);
         System.out.printf("at rest, for %d s%n%s", idleSeconds, idle);
         System.exit(0);
+    }
+
+    /** Measures from Docker's timestamp of an event to the AWS call, beside the time until docker events prints the same event. */
+    private static Measurements chain(DockerServer docker, EtcdServer etcd, int runs) throws Exception {
+        System.err.println("measuring the chain from Docker to AWS");
+        Measurements chain = new Measurements();
+        try (ContainerTargetGroup group = new ContainerTargetGroup();
+                DockerEvents events = new DockerEvents(docker);
+                Run manager = ToolRunner.withoutJbang("LbManager")
+                        .aws(group.url())
+                        .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                        .start();
+                Run presence = ToolRunner.withoutJbang("EtcdPresence")
+                        .env("DOCKER_HOST", docker.host())
+                        .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                        .args("--all", "--announce", "--instance-id", "i-1")
+                        .start()) {
+            manager.says("ready");
+            presence.says("ready");
+            // The first round loads classes in both tools, so it is reported on its own.
+            for (int i = 0; i <= runs; i++) {
+                for (String action : List.of("start", "die")) {
+                    boolean isStart = action.equals("start");
+                    Instant before = Instant.now();
+                    docker.docker(isStart ? "start" : "kill", "probe");
+                    await(() -> group.targets().isEmpty() != isStart && events.hasPrintedSince(action, before));
+                    String who = (isStart ? "start to RegisterTargets" : "die to DeregisterTargets")
+                            + (i == 0 ? ", first time" : "");
+                    double toCall = millis(events.last(action), group.changedAt());
+                    double toEvent = millis(events.last(action), events.printed(action));
+                    chain.add(who, "to AWS call ms", toCall);
+                    chain.add(who, "to docker events ms", toEvent);
+                    chain.add(who, "difference ms", toCall - toEvent);
+                    // This keeps the calls below lbmanager's rate limit.
+                    Thread.sleep(500);
+                }
+            }
+        }
+        return chain;
     }
 
     private static Map<String, ToolRunner> contestants(int containers) {
@@ -177,6 +233,7 @@ class EtcdPresenceBench {
     /** When Docker says that something has happened to the probe. */
     private static final class DockerEvents implements AutoCloseable {
         private final Map<String, Instant> last = new ConcurrentHashMap<>();
+        private final Map<String, Instant> printed = new ConcurrentHashMap<>();
         private final Process process;
 
         DockerEvents(DockerServer docker) throws IOException {
@@ -192,14 +249,24 @@ class EtcdPresenceBench {
         private void read() {
             try (BufferedReader lines = process.inputReader()) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    Instant now = Instant.now();
                     JsonObject event = JsonParser.parseString(line).getAsJsonObject();
                     last.put(
                             event.get("Action").getAsString(),
                             Instant.EPOCH.plusNanos(event.get("timeNano").getAsLong()));
+                    printed.put(event.get("Action").getAsString(), now);
                 }
             } catch (IOException ended) {
                 // With the process.
             }
+        }
+
+        Instant printed(String action) {
+            return printed.getOrDefault(action, Instant.EPOCH);
+        }
+
+        boolean hasPrintedSince(String action, Instant time) {
+            return printed(action).isAfter(time);
         }
 
         Instant last(String action) {
