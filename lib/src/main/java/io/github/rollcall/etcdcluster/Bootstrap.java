@@ -52,7 +52,7 @@ final class Bootstrap implements AutoCloseable {
             return new BootstrapOffer(null, known.token(), false, blocked.summary());
         }
         String list = followed.isPresent() ? followed.get() : known.firstList();
-        return new BootstrapOffer(list, list == null ? known.token() : known.foundingToken(list), false);
+        return new BootstrapOffer(list, known.foundingToken(), false);
     }
 
     /**
@@ -92,7 +92,7 @@ final class Bootstrap implements AutoCloseable {
      * @return true if this node may start etcd with the list; false if the group must be observed again
      */
     boolean agree(ClusterView view, String list) {
-        String token = view.foundingToken(list);
+        String token = view.foundingToken();
         boolean wasPublished = offers.published.agreesWith(list, token);
         // A member that is still replaying its log looks like a started founder, so a follower needs two equal
         // observations.

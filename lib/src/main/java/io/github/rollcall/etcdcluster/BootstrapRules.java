@@ -83,9 +83,9 @@ final class BootstrapRules {
                     + " The founders are " + view.missing(cluster) + ". If too many of them are permanently gone to"
                     + " reach a quorum, empty the data directory on " + who + " and restart it, or terminate it");
         }
-        if (!(view.origin() instanceof Origin.Blocked) && !cluster.isFounding(view.foundingToken(list))) {
+        if (!(view.origin() instanceof Origin.Blocked) && !view.named(cluster).isFounding(view.foundingToken())) {
             return new Wait(who + " started a cluster with another token or backup than this node would use ("
-                    + view.foundingToken(list) + "); " + SAME_OPTIONS + ", including --restore, and the same etcd"
+                    + view.foundingToken() + "); " + SAME_OPTIONS + ", including --restore, and the same etcd"
                     + " version");
         }
         List<Witness> witnesses = cluster.members().stream()
@@ -137,7 +137,7 @@ final class BootstrapRules {
     private Optional<Decision> disagreement(Witness witness, String list) {
         ProbeResult found = view.at(witness.peerUrl());
         BootstrapOffer offer = found == null ? null : found.offer();
-        String token = view.foundingToken(list);
+        String token = view.foundingToken();
         if (offer == null || offer.agreesWith(list, token)) {
             return Optional.empty();
         }

@@ -46,31 +46,53 @@ record ClusterView(
         return new ClusterView(id, address, data, group, options, probes, other);
     }
 
-    /** Returns the token that a new cluster with these members and this view's origin would have. */
-    String foundingToken(String initialCluster) {
-        return origin.token(token(), initialCluster);
+    /** Returns the token that a new cluster with this view's origin would have. */
+    String foundingToken() {
+        return origin.token(token());
     }
 
     Kind kindOf(ProbeResult probe) {
-        // If the store has backups, founders may have restored any of them. BootstrapRules then checks the exact token.
-        return probe.kind(list -> origin instanceof Origin.Empty ? list.isFounding(token()) : isUnstarted(list));
+        return probe.kind(this::mayBeFounders);
     }
 
-    /** Returns true if the list could be that of founders with any token: all members are named, and none has ever served. */
+    /** Founders may have restored any backup, so the exact token is checked later, by {@link BootstrapRules}. */
+    private boolean mayBeFounders(EtcdMembership list) {
+        // A restore drops the members' names until they have a quorum. Such a cluster cannot be joined as an existing
+        // one.
+        boolean isRestored = list.members().stream().allMatch(m -> m.name().isEmpty());
+        return list.isFounding(token()) || (isUnstarted(list) && (isRestored || !(origin instanceof Origin.Empty)));
+    }
+
+    /** Returns true if the list has only the cluster's first members, and none of them has ever served. */
     private static boolean isUnstarted(EtcdMembership list) {
         List<Long> ids = list.members().stream().map(EtcdMember::id).toList();
         return !ids.isEmpty()
-                && list.members().stream()
-                        .noneMatch(m -> m.hasStarted() || m.name().isEmpty())
+                && list.members().stream().noneMatch(EtcdMember::hasStarted)
                 && list.clusterId() == EtcdMembership.clusterId(ids);
     }
 
-    /** Returns the member lists that could be those of founders. */
+    /** Returns the member lists that could be those of founders, with every member named. */
     List<EtcdMembership> unstartedLists() {
         return probes.stream()
                 .map(ProbeResult::list)
                 .filter(list -> list != null && isUnstarted(list))
+                .map(this::named)
                 .toList();
+    }
+
+    /** Names each unnamed member after the instance at its address, so that all founders derive the same list. */
+    EtcdMembership named(EtcdMembership founders) {
+        List<EtcdMember> members = founders.members().stream()
+                .map(m -> {
+                    GroupInstance there =
+                            group.byAddress(EtcdUrls.address(m.peerUrls().get(0)));
+                    String name = there == null ? "member-" + m.hexId() : there.id();
+                    return m.name().isEmpty()
+                            ? new EtcdMember(m.id(), name, m.peerUrls(), m.clientUrls(), m.learner())
+                            : m;
+                })
+                .toList();
+        return new EtcdMembership(founders.clusterId(), members);
     }
 
     /** Returns true if this node has no data and no member of a cluster that ever had a quorum responds. */
@@ -275,7 +297,8 @@ record ClusterView(
     /** The list of the first nodes that have started, where this node is in it; else null. */
     String followedList() {
         List<ProbeResult> started = found(Kind.BOOTSTRAPPING);
-        String list = started.isEmpty() ? "" : initialCluster(started.get(0).list());
+        String list =
+                started.isEmpty() ? "" : initialCluster(named(started.get(0).list()));
         return List.of(list.split(",")).contains(id + "=" + peerUrl()) ? list : null;
     }
 

@@ -26,7 +26,7 @@ public record EtcdEnvironment(List<String> lines) {
 
     /** The state is "existing", so that these parameters cannot start an empty member with the ids of the restored cluster. */
     static EtcdEnvironment ofRestoredFounder(ClusterView view, String initialCluster) {
-        return ofMember(view, "existing", initialCluster, view.foundingToken(initialCluster));
+        return ofMember(view, "existing", initialCluster, view.foundingToken());
     }
 
     static EtcdEnvironment ofExistingMember(ClusterView view, String initialCluster) {

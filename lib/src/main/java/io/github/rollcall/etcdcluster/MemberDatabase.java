@@ -15,7 +15,7 @@ import java.util.Map;
  * bbolt's, a B+ tree of pages ({@code page.go} and {@code bucket.go} of go.etcd.io/bbolt); nothing but the pages on
  * the way to the bucket {@code members} is read, however large the file.
  */
-record MemberDatabase(FileChannel file, int pageSize) {
+final class MemberDatabase {
     /** Of a page, of an element in it and of a bucket, in bytes. */
     private static final int HEADER = 16;
 
@@ -24,6 +24,20 @@ record MemberDatabase(FileChannel file, int pageSize) {
     private static final int DEEPEST = 16;
     /** In bytes; the usual ones have 4 KiB, or 64 on some arm64. */
     private static final int LONGEST_PAGE = 1 << 18;
+    /** The member list fills a few pages. A damaged tree can refer to the same pages and values any number of times. */
+    private static final int MOST_PAGES = 64;
+
+    private static final int MOST_BYTES = 2 << 20;
+
+    private final FileChannel file;
+    private final int pageSize;
+    private int pagesRead;
+    private long bytesRead;
+
+    private MemberDatabase(FileChannel file, int pageSize) {
+        this.file = file;
+        this.pageSize = pageSize;
+    }
 
     /** Reads them, one JSON object each; may be done while etcd runs. @throws RuntimeException when the file is not understood */
     static List<String> members(Path db) throws IOException {
@@ -51,6 +65,9 @@ record MemberDatabase(FileChannel file, int pageSize) {
     }
 
     private ByteBuffer page(long id) throws IOException {
+        if (++pagesRead > MOST_PAGES) {
+            throw new IllegalStateException("the member list has more than " + MOST_PAGES + " pages");
+        }
         return read(file, id * pageSize);
     }
 
@@ -77,9 +94,14 @@ record MemberDatabase(FileChannel file, int pageSize) {
             } else {
                 int key = element + page.getInt(element + 4);
                 int keySize = page.getInt(element + 8);
+                int valueSize = page.getInt(element + 12);
+                bytesRead += (long) HEADER + keySize + valueSize;
+                if (bytesRead > MOST_BYTES) {
+                    throw new IllegalStateException("the member list has more than " + MOST_BYTES + " bytes");
+                }
                 String name =
                         StandardCharsets.UTF_8.decode(page.slice(key, keySize)).toString();
-                all.put(name, slice(page, key + keySize, page.getInt(element + 12)));
+                all.put(name, slice(page, key + keySize, valueSize));
             }
         }
         return all;

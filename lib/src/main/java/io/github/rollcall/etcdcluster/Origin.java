@@ -1,7 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
-import io.github.rollcall.tool.Digests;
 import org.jspecify.annotations.NullMarked;
 
 /** The data that a new cluster would start with. Immutable. */
@@ -13,7 +12,7 @@ sealed interface Origin {
      *
      * @param base the value of {@code --token}, or its default
      */
-    default String token(String base, String initialCluster) {
+    default String token(String base) {
         return base;
     }
 
@@ -26,13 +25,10 @@ sealed interface Origin {
      * @param bump the amount that is added to the revision; 0 if the restore command cannot do that
      */
     record FromBackup(Backup backup, long bump) implements Origin {
-        /**
-         * Founders that restored different files, or used different bumps, would otherwise get one cluster id for different data.
-         * The digest of the list gives new instances a new cluster id even if they reuse the addresses of an earlier restore.
-         */
+        /** Founders that restored different files, or used different bumps, would otherwise get one id for different data. */
         @Override
-        public String token(String base, String initialCluster) {
-            return base + "-restore-" + backup.digest() + "-" + bump + "-" + Digests.of(initialCluster, 8);
+        public String token(String base) {
+            return base + "-restore-" + backup.digest() + "-" + bump;
         }
     }
 

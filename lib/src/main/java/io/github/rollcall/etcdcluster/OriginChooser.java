@@ -92,10 +92,9 @@ final class OriginChooser {
     /** A founder that was killed has to restore what the other founders restored, even if a newer backup has appeared since. */
     private Optional<Origin> restoredByStartedFounders(List<Backup> all, ClusterView view) {
         for (EtcdMembership founders : view.unstartedLists()) {
-            String list = view.initialCluster(founders);
             for (Backup backup : all) {
                 for (long amount : List.of(RestoreCommand.REVISION_BUMP, 0L)) {
-                    if (founders.isFounding(new Origin.FromBackup(backup, amount).token(view.token(), list))) {
+                    if (founders.isFounding(new Origin.FromBackup(backup, amount).token(view.token()))) {
                         return Optional.of(restoring(backup));
                     }
                 }

@@ -28,8 +28,8 @@ final class Restorer implements AutoCloseable {
 
     private static final int LONGEST_REASON = 300;
 
-    /** Restored data that is ready to be moved into place. The token identifies the backup, the bump and the member list. */
-    private record Staged(String token, RestoreStaging area) {}
+    /** Restored data that is ready to be moved into place. The token identifies the backup and the bump. */
+    private record Staged(String token, String initialCluster, RestoreStaging area) {}
 
     private final @Nullable BackupStore store;
     private final ClusterOptions options;
@@ -92,8 +92,9 @@ final class Restorer implements AutoCloseable {
     }
 
     boolean isStaged(ClusterView view, Decision.Restore restore) {
-        String token = view.foundingToken(restore.initialCluster());
-        return staged.filter(ready -> ready.token().equals(token)).isPresent();
+        return staged.filter(ready -> ready.token().equals(view.foundingToken())
+                        && ready.initialCluster().equals(restore.initialCluster()))
+                .isPresent();
     }
 
     /** Downloads, verifies and restores the backup. etcd cannot see the result before {@link #commit}. */
@@ -121,7 +122,7 @@ final class Restorer implements AutoCloseable {
                 area.close();
                 throw e;
             }
-            staged = Optional.of(new Staged(view.foundingToken(restore.initialCluster()), area));
+            staged = Optional.of(new Staged(view.foundingToken(), restore.initialCluster(), area));
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.TEMPORARY, "cannot restore " + backup.key(), e);
         }
@@ -153,7 +154,7 @@ final class Restorer implements AutoCloseable {
                 "--name=" + view.id(),
                 "--initial-advertise-peer-urls=" + view.peerUrl(),
                 "--initial-cluster=" + restore.initialCluster(),
-                "--initial-cluster-token=" + view.foundingToken(restore.initialCluster())));
+                "--initial-cluster-token=" + view.foundingToken()));
         area.walDir().ifPresent(wal -> arguments.add("--wal-dir=" + wal));
         if (restore.origin().bump() > 0) {
             arguments.add("--bump-revision=" + restore.origin().bump());

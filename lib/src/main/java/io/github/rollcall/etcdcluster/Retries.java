@@ -20,7 +20,9 @@ final class Retries {
     /** The longest pause must be shorter than the time for which a founder publishes its decision; see {@link Bootstrap}. */
     private static final RetryPolicies BACKOFF = new RetryPolicies(Duration.ofMillis(300), Duration.ofSeconds(2));
     /** The pause while instances boot. AWS responses are cached, so only the peers are probed this often. */
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration SHORTEST_POLL = Duration.ofMillis(100);
+
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(1);
 
     /** The cause of a failure that is part of a healthy start. Such a failure is not logged as a warning. */
     static final class ExpectedWait extends Exception {
@@ -53,6 +55,7 @@ final class Retries {
         long begun = shutdown.nanoTime();
         int faults = 0;
         while (true) {
+            long attemptBegun = shutdown.nanoTime();
             try {
                 T result = attempt.get();
                 outage.recovered();
@@ -62,7 +65,7 @@ final class Retries {
                 if (!isRetried(failure, elapsed)) {
                     throw failure;
                 }
-                Duration pause = POLL;
+                Duration pause = pollAfter(shutdown.nanoTime() - attemptBegun);
                 if (!(failure.getCause() instanceof ExpectedWait)) {
                     // The outage log shows only the first of several transient failures.
                     log.report("not yet", failure.getMessage());
@@ -74,6 +77,11 @@ final class Retries {
                 }
             }
         }
+    }
+
+    /** Pauses as long as the attempt took, so that the nodes of a large group do not spend all their time probing each other. */
+    private static Duration pollAfter(long attemptNanos) {
+        return Duration.ofNanos(Math.min(Math.max(attemptNanos, SHORTEST_POLL.toNanos()), LONGEST_POLL.toNanos()));
     }
 
     private boolean isRetried(RollcallException failure, Duration elapsed) {

@@ -175,6 +175,12 @@ public final class EtcdLab implements AutoCloseable {
                 .certificate();
     }
 
+    /** Creates a certificate for the group's addresses, and returns the variables that make etcd use it. */
+    public Map<String, String> newTlsVariables() {
+        String network = nodes().get(0).address.replaceFirst("\\d+$", "");
+        return Tls.forAddresses(folder, network, 4, 12).etcdEnvironment();
+    }
+
     private Node node(String id) {
         return nodes.computeIfAbsent(id, n -> new Node(n, moto.privateIp(n)));
     }
@@ -372,6 +378,23 @@ public final class EtcdLab implements AutoCloseable {
             return bare(this).args(options(dataDir).toArray(String[]::new)).args(args);
         }
 
+        /** Returns the tool as {@link #tool} does, with the AWS endpoint in a variable, so that one service can have its own. */
+        public InProcess toolWithVariables() {
+            return InProcess.script("EtcdAwsCluster")
+                    .on(metadata)
+                    .aws(aws.url())
+                    .args(options(dataDir).toArray(String[]::new));
+        }
+
+        /** Returns everything that etcd has logged on this node. */
+        public String etcdLog() {
+            try {
+                return Files.readString(log);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         /** The tool, as a process on this node. */
         public ToolRunner process(String... args) {
             return own(ToolRunner.withoutJbang("EtcdAwsCluster")).args(args);
@@ -545,6 +568,12 @@ public final class EtcdLab implements AutoCloseable {
             if (etcd != null) {
                 Servers.stop(etcd);
             }
+        }
+
+        /** Stops etcd with SIGTERM, as systemd does, and waits until it has exited. */
+        public synchronized void stop() {
+            etcd.destroy();
+            etcd.onExit().orTimeout(60, TimeUnit.SECONDS).join();
         }
 
         /** Stops etcd in its tracks: it takes connections and does not answer. */

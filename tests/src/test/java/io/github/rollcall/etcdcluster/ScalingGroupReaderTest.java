@@ -6,10 +6,14 @@ import io.github.rollcall.etcd.EtcdMember;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.Instance;
@@ -45,6 +49,14 @@ class ScalingGroupReaderTest {
         }
 
         @Override
+        public DescribeInstanceTypesResponse describeInstanceTypes(DescribeInstanceTypesRequest request) {
+            assertThat(request.instanceTypesAsStrings()).containsExactly("t3.medium");
+            return DescribeInstanceTypesResponse.builder()
+                    .instanceTypes(t -> t.vCpuInfo(v -> v.defaultVCpus(2)).memoryInfo(m -> m.sizeInMiB(4096L)))
+                    .build();
+        }
+
+        @Override
         public DescribeInstancesResponse describeInstances(DescribeInstancesRequest request) {
             boolean isById = request.filters().get(0).name().equals("instance-id");
             String id = isById ? ClusterScene.A : ClusterScene.D;
@@ -58,6 +70,40 @@ class ScalingGroupReaderTest {
                     .reservations(r -> r.instances(instance))
                     .build();
         }
+    }
+
+    /** The group has one instance with 2 vCPUs and 4096 MiB. */
+    @ParameterizedTest
+    @CsvSource({
+        "vcpu,       ,     2, true",
+        "vcpu,       ,     1, true",
+        "vcpu,       ,     3, false",
+        "vcpu,       4,    4, true",
+        "memory-mib, ,  4000, true",
+        "memory-mib, ,  8192, false",
+        "units,      ,     2, false"
+    })
+    void capacityIsCountedInTheUnitOfTheGroup(String unit, String reportedWeight, int desired, boolean isComplete) {
+        class WeightedScaling extends Client implements AutoScalingClient {
+            @Override
+            public DescribeAutoScalingGroupsResponse describeAutoScalingGroups(
+                    DescribeAutoScalingGroupsRequest request) {
+                return DescribeAutoScalingGroupsResponse.builder()
+                        .autoScalingGroups(g -> g.desiredCapacity(desired)
+                                .desiredCapacityType(unit)
+                                .instances(i -> i.instanceId(ClusterScene.A)
+                                        .instanceType("t3.medium")
+                                        .weightedCapacity(reportedWeight)
+                                        .lifecycleState("InService")))
+                        .build();
+            }
+        }
+
+        ScalingGroup group = new ScalingGroupReader(
+                        WeightedScaling::new, () -> new Ec2(ClusterScene::address), "etcd", null, () -> 0)
+                .read();
+
+        assertThat(group.whyIncomplete() == null).isEqualTo(isComplete);
     }
 
     @Test

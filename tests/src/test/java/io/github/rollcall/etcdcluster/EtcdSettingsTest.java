@@ -1,0 +1,126 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.EtcdLab.Way;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.InProcess.Run;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** How the tool follows etcd's own variables and leadership, on real members. */
+@Order(3)
+class EtcdSettingsTest {
+    @Test
+    @Tag("servers")
+    void aNodeJoinsAClusterWithAutomaticPeerTls() {
+        try (EtcdLab lab = EtcdLab.of(1)) {
+            joinWith(lab, Map.of("ETCD_PEER_AUTO_TLS", "true"));
+        }
+    }
+
+    @Test
+    void peerCertificatesComeFromEtcdsVariables() {
+        try (EtcdLab lab = EtcdLab.of(1)) {
+            Map<String, String> variables = new HashMap<>(lab.newTlsVariables());
+            variables.keySet().removeIf(name -> !name.startsWith("ETCD_PEER_"));
+            joinWith(lab, variables);
+        }
+    }
+
+    private static void joinWith(EtcdLab lab, Map<String, String> variables) {
+        Node founder = lab.nodes().get(0);
+        start(founder, variables);
+        lab.awaitMembers(List.of(founder));
+        Node joiner = lab.scale(2).get(0);
+
+        Run untrusting = joiner.tool("--peer-scheme", "https", "--wait", "0s").run();
+        assertThat(untrusting.exit()).as("%s", untrusting).isEqualTo(69);
+        assertThat(lab.members()).hasSize(1);
+
+        start(joiner, variables);
+        lab.awaitMembers(lab.nodes());
+    }
+
+    private static void start(Node node, Map<String, String> variables) {
+        InProcess tool = node.tool("--peer-scheme", "https", "--output", node.parameters.toString());
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            tool = tool.env(variable.getKey(), variable.getValue());
+        }
+        Run run = tool.run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        node.startEtcd(Way.ENVIRONMENT_FILE, variables);
+    }
+
+    @Test
+    void aNodeWithTooSmallAQuotaIsNotAdded() {
+        try (EtcdLab lab = EtcdLab.cluster(1)) {
+            long size = lab.nodes().get(0).etcd().cluster().databaseSize();
+
+            Run run = lab.scale(2)
+                    .get(0)
+                    .tool()
+                    .env("ETCD_QUOTA_BACKEND_BYTES", "" + (size - 1))
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(78);
+            assertThat(run.err()).contains("would make the whole cluster read-only");
+            assertThat(lab.members()).hasSize(1);
+        }
+    }
+
+    @Test
+    @Tag("servers")
+    void aLeaderHandsOverBeforeItLeaves() {
+        try (EtcdLab lab = EtcdLab.cluster(3)) {
+            Node leader = lab.nodes().stream()
+                    .filter(node -> node.status().leader() == node.status().memberId())
+                    .findFirst()
+                    .orElseThrow();
+
+            Run run = leader.tool("--leave").run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.err()).containsSubsequence("leadership transferred", "leave done");
+            assertThat(lab.nodes()).anyMatch(node -> node.etcdLog().contains("received MsgTimeoutNow"));
+            lab.awaitMembers(lab.nodes().stream().filter(node -> node != leader).toList());
+        }
+    }
+
+    @Test
+    void aHealthyFirstStartLogsNoWarning() {
+        try (EtcdLab lab = EtcdLab.of(2)) {
+            Run early = lab.nodes().get(0).begin().says("has not reported that it has no data");
+            Run late = lab.nodes().get(1).begin();
+
+            for (Run run : List.of(early, late)) {
+                assertThat(run.exit()).as("%s", run).isZero();
+                assertThat(run.err()).doesNotContainIgnoringCase("warn").doesNotContainIgnoringCase("terminate");
+            }
+        }
+    }
+
+    @Test
+    void proxyAsgMakesAClientOfTheOtherGroup() {
+        try (EtcdLab ring = EtcdLab.cluster(1);
+                EtcdLab workers = EtcdLab.of(1)) {
+            Node worker = workers.nodes().get(0);
+
+            Run run = workers.bare(worker)
+                    .args(ring.options(worker.dataDir).toArray(String[]::new))
+                    .env("PROXY_ASG", ring.group)
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.out())
+                    .isEqualTo("ETCDCTL_ENDPOINTS=" + ring.nodes().get(0).clientUrl() + "\n");
+            assertThat(ring.members()).hasSize(1);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.ToolRunner;
+import java.util.List;
+import org.awaitility.Awaitility;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** A group with real etcd members and a bucket. S3 has its own proxy, so that it can fail while EC2 works. */
+final class RestoreLab implements AutoCloseable {
+    final EtcdLab group;
+    final AwsProxy s3Proxy = AwsProxy.before(Moto.shared());
+
+    private final S3Client s3 = Moto.shared().client(S3Client.builder());
+    private final String bucket = Moto.name("backups");
+
+    RestoreLab(EtcdLab group) {
+        this.group = group;
+        s3.createBucket(request -> request.bucket(bucket));
+    }
+
+    /** Writes keys, takes a backup, and returns the backup's key. */
+    String writeAndBackUp(String... keys) {
+        group.awaitQuorum();
+        List.of(keys).forEach(group::write);
+        Node member = group.serving().get(0);
+        Run backup = tool(member, "--backup", "--endpoints", member.clientUrl()).run();
+        assertThat(backup.exit()).as("%s", backup).isZero();
+        return backup.out().strip();
+    }
+
+    /** Terminates every instance, and returns the instances of a new group of that size. */
+    List<Node> loseEverything(int size) {
+        group.nodes().forEach(group::retire);
+        return group.scale(size);
+    }
+
+    /** Changes one byte in the middle of a stored backup. */
+    void damage(String key) {
+        byte[] bytes = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key)).asByteArray();
+        bytes[bytes.length / 2] ^= 1;
+        s3.putObject(r -> r.bucket(bucket).key(key), RequestBody.fromBytes(bytes));
+    }
+
+    InProcess tool(Node node, String... args) {
+        return node.toolWithVariables()
+                .env("AWS_ENDPOINT_URL_S3", s3Proxy.url().toString())
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .args("--backup-url", "s3://" + bucket + "/etcd")
+                .args(args);
+    }
+
+    ToolRunner process(Node node, String... args) {
+        return node.process("--backup-url", "s3://" + bucket + "/etcd", "--output", node.parameters.toString())
+                .env("AWS_ENDPOINT_URL_S3", s3Proxy.url().toString())
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .args(args);
+    }
+
+    /** Starts the tool on these nodes as their units would, without starting etcd. */
+    List<Run> begin(List<Node> nodes, String... args) {
+        return nodes.stream()
+                .map(node -> tool(node, "--output", node.parameters.toString(), "--wait", "80s")
+                        .args(args)
+                        .start())
+                .toList();
+    }
+
+    /** Starts the tool and then etcd on these nodes, and waits until the whole group serves. */
+    List<Run> start(List<Node> nodes, String... args) {
+        List<Run> runs = begin(nodes, args);
+        group.startWhenDone(nodes, runs);
+        group.awaitMembers(group.nodes());
+        return runs;
+    }
+
+    /** Asserts that every member has exactly these keys below /data/, at the same revisions. */
+    void assertEveryMemberHas(String... keys) {
+        List<List<EtcdEntry>> replicas = Awaitility.await("reads from every member")
+                .ignoreExceptions()
+                .until(
+                        () -> group.nodes().stream()
+                                .map(n -> n.etcd().all("/data/"))
+                                .toList(),
+                        all -> true);
+        assertThat(replicas.get(0)).extracting(EtcdEntry::key).containsExactlyInAnyOrder(keys);
+        assertThat(replicas).containsOnly(replicas.get(0));
+    }
+
+    @Override
+    public void close() {
+        group.close();
+        s3Proxy.close();
+        s3.close();
+    }
+}

@@ -1,0 +1,203 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.Decision.Verdict;
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Servers;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How founders choose a backup and agree on it. */
+class RestoreRulesTest extends ClusterScene {
+    private static final String ALL = list(A, B, C);
+    private static final long BUMP = RestoreCommand.REVISION_BUMP;
+    private static final Backup OLD = backup("0000000000000001");
+    private static final Backup NEW = backup("0000000000000002");
+
+    private final List<Backup> stored = new ArrayList<>(List.of(NEW, OLD));
+    private final FakeClock clock = new FakeClock();
+    private String restore = "latest";
+
+    /** The fields that version 0.2.0 reads and writes with Gson. */
+    private record FormerOffer(String initialCluster, String token, boolean decided) {}
+
+    @Test
+    void foundersWithTheSameBackupAndBumpRestoreIt() {
+        othersOffer(token(NEW, BUMP));
+
+        decides(Verdict.RESTORE);
+        assertThat(((Decision.Restore) decision()).origin().backup()).isEqualTo(NEW);
+    }
+
+    @Test
+    void anotherBackupOrBumpOrAnEmptyClusterIsAnObjection() {
+        for (String token : List.of(token(OLD, BUMP), token(NEW, 0), TOKEN)) {
+            clear();
+            othersOffer(token);
+
+            waits("would start another cluster");
+        }
+    }
+
+    /** etcd 3.4 and 3.5 list restored members without names, and do not accept a member with the state "existing" yet. */
+    @Test
+    void aRestoredFounderWithoutNamesIsFollowedNotJoined() {
+        group(A, B);
+        asked.add(address(C));
+        EtcdMembership founders = firstMembers(token(NEW, BUMP), A, B, C);
+        List<EtcdMember> unnamed = founders.members().stream()
+                .map(m -> unstartedAt(m.id(), m.peerUrls().get(0)))
+                .toList();
+        memberAt(B, null, new EtcdMembership(founders.clusterId(), unnamed));
+
+        // The instance of the third founder is terminated.
+        assertThat(((Decision.Restore) decision()).initialCluster())
+                .isEqualTo(list(A, B) + ",member-" + unnamed.get(2).hexId() + "=" + url(C));
+
+        restore = "never";
+        waits(B + " started a cluster with another token or backup");
+    }
+
+    @Test
+    void aFollowerRestoresWhatTheStartedFounderRestored() {
+        group(A, B, C);
+        memberAt(B, null, firstMembers(token(OLD, BUMP), A, B, C));
+        noData(C, new BootstrapOffer(null, TOKEN, false));
+
+        assertThat(((Decision.Restore) decision()).origin().backup()).isEqualTo(OLD);
+
+        restore = NEW.key();
+        waits(B + " started a cluster with another token or backup");
+        restore = "never";
+        waits("has no quorum");
+    }
+
+    @Test
+    void aNodeThatWouldRestoreDoesNotFollowAnEmptyCluster() {
+        group(A, B, C);
+        bootstrappingAt(B, A, B, C);
+        noDataAt(C, A, B, C);
+
+        waits(B + " started a cluster with another token or backup");
+    }
+
+    @Test
+    void theChoiceIsRequestedOnlyWhenNoInstanceHasData() {
+        restore = null;
+        group(A, B, C);
+        noDataAt(B, A, B, C);
+        notListeningAt(C);
+        waits(C + " (InService/running) has not reported");
+
+        probes.remove(1);
+        noData(C, new BootstrapOffer(null, TOKEN, false, "needs --restore"));
+        refuses("the newest is " + NEW.describe());
+    }
+
+    /** The last member of the old cluster uploads a final backup just before its instance is gone. */
+    @Test
+    void aBackupThatAppearsBeforeTheDecisionIsNotMissed() {
+        options("--data-dir", "data", "--client-port", "" + Servers.freePort(), "--peer-port", "" + Servers.freePort());
+        stored.clear();
+        ScalingGroupReader groups = new ScalingGroupReader(
+                ScalingGroupReaderTest.Scaling::new,
+                () -> new ScalingGroupReaderTest.Ec2(id -> "127.0.0.1"),
+                "etcd",
+                null,
+                clock);
+        InstanceIdentity me = new InstanceIdentity(A, "127.0.0.1", "us-east-1", null);
+        OriginChooser chooser = chooser();
+        try (Prober prober = options.prober(new EtcdOptions())) {
+            ClusterObserver observer = new ClusterObserver(
+                    options, List.of(), me, groups, prober, ClusterObserver.Purpose.START, new DecisionLog(A));
+            Bootstrap bootstrap = new Bootstrap(observer, chooser, clock.shutdown());
+            assertThat(bootstrap.prepare(bootstrap.observe(observer.unprobed())))
+                    .isEmpty();
+            ClusterView view =
+                    bootstrap.prepare(bootstrap.observe(observer.unprobed())).orElseThrow();
+            assertThat(bootstrap.agree(view, view.firstList())).isTrue();
+
+            stored.add(NEW);
+
+            assertThat(bootstrap.agree(view, view.firstList())).isFalse();
+            assertThat(chooser.current()).isEqualTo(new Origin.FromBackup(NEW, BUMP));
+        }
+    }
+
+    @Test
+    void theOfferIsCompatibleWithVersion020() {
+        Gson gson = new Gson();
+        String restoring = new BootstrapOffer(ALL, token(NEW, BUMP), true).toJson();
+        String blocked = new BootstrapOffer(null, TOKEN, false, "needs --restore").toJson();
+
+        assertThat(gson.fromJson(restoring, FormerOffer.class)).isEqualTo(new FormerOffer(ALL, token(NEW, BUMP), true));
+        assertThat(gson.fromJson(blocked, FormerOffer.class)).isEqualTo(new FormerOffer(null, TOKEN, false));
+        assertThat(BootstrapOffer.of(gson.toJson(new FormerOffer(ALL, TOKEN, true))))
+                .isEqualTo(new BootstrapOffer(ALL, TOKEN, true));
+        assertThat(BootstrapOffer.of(gson.toJson(new FormerOffer(null, TOKEN, false))))
+                .isEqualTo(new BootstrapOffer(null, TOKEN, false));
+    }
+
+    @Override
+    Decision decision() {
+        return StartRules.decide(view(A).withOrigin(chooser().fresh(view(A))));
+    }
+
+    private OriginChooser chooser() {
+        return new OriginChooser(new Listing(), RestoreChoice.of(restore), backup -> BUMP, clock);
+    }
+
+    private void othersOffer(String token) {
+        group(A, B, C);
+        noData(B, new BootstrapOffer(ALL, token, false));
+        noData(C, new BootstrapOffer(ALL, token, false));
+    }
+
+    private static String token(Backup backup, long bump) {
+        return new Origin.FromBackup(backup, bump).token(TOKEN);
+    }
+
+    static Backup backup(String digest) {
+        return new Backup("etcd/" + digest + ".db", Instant.EPOCH, 7, 42, "3.5.16", digest, 20_512);
+    }
+
+    /** A store that can only be listed. */
+    private final class Listing implements BackupStore {
+        @Override
+        public String url() {
+            return "s3://backups/etcd";
+        }
+
+        @Override
+        public List<Backup> list() {
+            return List.copyOf(stored);
+        }
+
+        @Override
+        public void download(Backup backup, Path file) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Backup upload(Snapshot snapshot) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean delete(Backup backup) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
