@@ -21,7 +21,7 @@ class VerdictTableTest extends ClusterScene {
     private static final String QUORUM = "a cluster with a quorum";
     private static final String OWN_QUORUM = "its cluster, with a quorum";
     private static final String NO_QUORUM = "no member with a quorum";
-    private static final String FIRST_NODES = "first nodes of a new cluster";
+    private static final String FIRST_NODES = "founders without a quorum";
 
     /** @param data the member whose data is in this node's data directory, or 0 */
     private record Row(int data, String whoAnswers, String and, Consumer<VerdictTableTest> scene) {
@@ -32,10 +32,10 @@ class VerdictTableTest extends ClusterScene {
                 test.dataOf(data);
             }
             scene.accept(test);
-            Decision decision = test.decision();
+            Decision decision = StartRules.decide(test.view(A).withOrigin(test.origin));
             return "| %s | %s | %s | **%s**%s |\n"
                     .formatted(
-                            data == 0 ? "none" : "a member's",
+                            data == 0 ? "no" : "yes",
                             whoAnswers,
                             and,
                             decision.verdict(),
@@ -51,107 +51,115 @@ class VerdictTableTest extends ClusterScene {
     }
 
     private static final List<Row> ROWS = List.of(
-            new Row(1, OWN_QUORUM, "it lists this node", s -> s.othersServe(started(1, A))),
+            new Row(1, OWN_QUORUM, "This node is listed.", s -> s.othersServe(started(1, A))),
             new Row(
                     1,
                     OWN_QUORUM,
-                    "it lists this node at another address, scheme or port",
+                    "This node is listed with another address, scheme or port.",
                     s -> s.othersServe(started(1, A, ELSEWHERE))),
-            new Row(1, OWN_QUORUM, "it does not list this node: removed while it was off", s -> s.othersServe()),
-            new Row(4, OWN_QUORUM, "its disk was attached here: its former instance is gone", s -> {
+            new Row(1, OWN_QUORUM, "This node was removed while it was stopped.", s -> s.othersServe()),
+            new Row(4, OWN_QUORUM, "The disk was moved here from a terminated instance.", s -> {
                 s.asked.add(D);
                 s.othersServe(started(4, D));
             }),
-            new Row(
-                    2,
-                    OWN_QUORUM,
-                    "it lists this data as that of another instance, which answers",
-                    s -> s.othersServe()),
-            new Row(2, OWN_QUORUM, "the same; that instance does not answer, and is not known to be gone", s -> {
+            new Row(2, OWN_QUORUM, "The data belongs to another member, which responds.", s -> s.othersServe()),
+            new Row(2, OWN_QUORUM, "The data belongs to another member, whose instance may still exist.", s -> {
                 s.othersServe();
                 s.probes.remove(1);
             }),
-            new Row(1, OWN_QUORUM, "this member runs already, at another port or scheme", s -> {
+            new Row(1, OWN_QUORUM, "This member already runs with another port or scheme.", s -> {
                 s.othersServe(started(1, A, ELSEWHERE));
                 s.probes.add(serving(A, ELSEWHERE, s));
             }),
             new Row(1, "another cluster, with a quorum", "", s -> s.anotherClusterAt(B, true)),
+            new Row(1, NO_QUORUM, "This node may be needed for the quorum.", s -> s.onlyBShows(false, url(A))),
+            new Row(1, NO_QUORUM, "This node is listed at another address.", s -> s.onlyBShows(false, ELSEWHERE)),
             new Row(
-                    1,
-                    NO_QUORUM,
-                    "this node may be what is missing; also without AWS",
-                    s -> s.onlyBShows(false, url(A))),
-            new Row(1, NO_QUORUM, "it is listed elsewhere", s -> s.onlyBShows(false, ELSEWHERE)),
-            new Row(0, "etcd on this node's own ports", "it runs on other data", s -> s.servingAt(A, 1)),
-            new Row(0, QUORUM, "not listed", s -> s.othersServe()),
-            new Row(0, QUORUM, "not listed; a member's instance is gone, and the rest a quorum", s -> {
+                    0,
+                    "etcd on this node's own ports",
+                    "That etcd uses another data directory.",
+                    s -> s.servingAt(A, 1)),
+            new Row(0, QUORUM, "This node is not listed.", s -> s.othersServe()),
+            new Row(0, QUORUM, "A member's instance is terminated, and the others have a quorum.", s -> {
                 s.asked.add(D);
                 s.othersServe(started(4, D));
             }),
-            new Row(0, QUORUM, "not listed; with one more member it would have none until this node runs", s -> {
+            new Row(0, QUORUM, "An addition would interrupt the quorum.", s -> {
                 s.group(D);
                 s.othersServe(started(4, D));
             }),
-            new Row(0, QUORUM, "not listed; it has `--max-members`", s -> {
+            new Row(0, QUORUM, "The cluster has reached `--max-members`.", s -> {
                 s.options.maxMembers = 2;
                 s.othersServe();
             }),
-            new Row(0, QUORUM, "this node does not reach the peer URLs of enough voting members", s -> {
+            new Row(0, QUORUM, "This node does not reach enough peer URLs.", s -> {
                 s.members(started(2, B));
                 s.servingBehind(B, 2, Port.unanswered(PortState.SILENT));
             }),
-            new Row(0, QUORUM, "no member has a peer URL of `--peer-scheme`", s -> {
+            new Row(0, QUORUM, "No member uses this node's `--peer-scheme`.", s -> {
                 s.options("--peer-scheme", "https");
                 s.othersServe();
             }),
-            new Row(0, QUORUM, "listed, never started", s -> s.othersServe(unstarted(1, A))),
-            new Row(0, QUORUM, "listed, has run: its disk was lost", s -> s.othersServe(started(1, A))),
-            new Row(0, QUORUM, "the same; the rest would be no quorum", s -> s.onlyBShows(true, url(A))),
+            new Row(0, QUORUM, "This node is listed and has never started.", s -> s.othersServe(unstarted(1, A))),
+            new Row(0, QUORUM, "This node is listed and has lost its disk.", s -> s.othersServe(started(1, A))),
             new Row(
                     0,
                     QUORUM,
-                    "listed under a name of its own, has run",
+                    "This node has lost its disk, and the others would not have a quorum.",
+                    s -> s.onlyBShows(true, url(A))),
+            new Row(
+                    0,
+                    QUORUM,
+                    "This node is listed under a name other than its instance id.",
                     s -> s.othersServe(started(1, "etcd-1", url(A)))),
-            new Row(0, "a cluster", "listed, has run, and neither `--data-dir` nor `ETCD_DATA_DIR` is given", s -> {
+            new Row(0, "a cluster", "This node has run before, and no data directory is specified.", s -> {
                 s.options();
                 s.othersServe(started(1, A));
             }),
             new Row(
                     0,
                     "a cluster without a quorum",
-                    "listed, never started, and no member that is off knows better",
+                    "Every member that could know lists this node as unstarted.",
                     s -> {
                         s.members(unstarted(1, A), started(2, B));
                         s.leaderlessAt(B, 2);
                     }),
-            new Row(0, "a cluster without a quorum", "else", s -> s.onlyBShows(false, url(A))),
+            new Row(0, "a cluster without a quorum", "In all other cases.", s -> s.onlyBShows(false, url(A))),
             new Row(0, "two clusters", "", s -> {
                 s.othersServe();
                 s.anotherClusterAt(D, true);
             }),
-            new Row(0, FIRST_NODES, "all of their list have started, or offer the same without data", s -> {
+            new Row(0, FIRST_NODES, "Every founder has started or confirms the same cluster.", s -> {
                 s.bootstrappingAt(B, A, B, C);
                 s.noDataAt(C, A, B, C);
             }),
-            new Row(0, FIRST_NODES, "one of their list has not", s -> {
+            new Row(0, FIRST_NODES, "A founder has not confirmed.", s -> {
                 s.bootstrappingAt(B, A, B, C);
                 s.notListeningAt(C);
             }),
             new Row(
                     0,
-                    "a node that takes connections and does not answer",
+                    "a node that accepts connections and then times out",
                     "",
                     s -> s.portsOf(C, PortState.OPEN, PortState.REFUSED)),
-            new Row(0, "no node", "the group is not at its desired size, or an address is missing", s -> s.desired = 4),
             new Row(
                     0,
-                    "no node",
-                    "an instance does not say that it has no data and would start the same cluster",
-                    s -> s.noDataAt(B, A, B, C)),
-            new Row(0, "no node", "all say so", s -> {
+                    "no etcd",
+                    "The group is not at its desired capacity, or an address is missing.",
+                    s -> s.desired = 4),
+            new Row(0, "no etcd", "An instance has not confirmed the same cluster.", s -> s.noDataAt(B, A, B, C)),
+            new Row(0, "no etcd", "All instances confirm the same empty cluster.", s -> {
                 s.noDataAt(B, A, B, C);
                 s.noDataAt(C, A, B, C);
+            }),
+            new Row(0, "no etcd", "All instances confirm the same backup.", s -> {
+                s.origin = new Origin.FromBackup(RestoreRulesTest.backup("0123456789abcdef"), 0);
+                String token = s.origin.token(TOKEN);
+                s.noData(B, new BootstrapOffer(list(A, B, C), token, false));
+                s.noData(C, new BootstrapOffer(list(A, B, C), token, false));
             }));
+
+    private Origin origin = new Origin.Empty();
 
     private static ProbeResult serving(String who, String peerUrl, ClusterScene scene) {
         Port client = new Port(PortState.OPEN, status(1, 7, true, false), scene.membership(), null, null);
@@ -161,7 +169,7 @@ class VerdictTableTest extends ClusterScene {
     @Test
     void theTableOfThePageIsWhatTheRulesDecide() throws IOException {
         String head =
-                "| own data | who answers | and | verdict (exit code, when it lasts) |\n| --- | --- | --- | --- |\n";
+                "| Data on this node | Who responds | Condition | Verdict (exit code if it persists) |\n| --- | --- | --- | --- |\n";
         GeneratedText.hold(
                 PAGE, "verdicts", head + ROWS.stream().map(Row::text).collect(Collectors.joining()), getClass());
     }

@@ -1,0 +1,55 @@
+package io.github.rollcall.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.ToolRunner;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Follows the lost-quorum runbook in {@code docs/etcd-recovery.md} with the page's own commands. */
+@Order(3)
+@Tag("servers")
+class EtcdRecoveryPageTest {
+    @Test
+    void theSurvivorsDataBecomesANewClusterThatOthersJoin() throws Exception {
+        try (EtcdLab lab = EtcdLab.cluster(3)) {
+            List<Node> members = lab.nodes();
+            Node survivor = members.get(0);
+            lab.write("/kept");
+            long revision = survivor.etcd().get("/kept").orElseThrow().modRevision();
+            long oldCluster = lab.membership().clusterId();
+            List<Node> replacements = List.of(lab.replace(members.get(1)), lab.replace(members.get(2)));
+            List<ToolRun> waiting = replacements.stream()
+                    .<ToolRun>map(node -> node.begin("--wait", "3m").says("Recover from a lost quorum"))
+                    .toList();
+            survivor.stop();
+
+            ToolRun commands = ToolRunner.command(
+                            "sh", "-c", Page.named("etcd-recovery.md").block("cd \"$ETCD_DATA_DIR\" &&"))
+                    .env("PATH", EtcdLab.pathWithEtcd())
+                    .env("ETCD_DATA_DIR", survivor.dataDir.toString())
+                    .env("INSTANCE_ID", survivor.id)
+                    .env("PEER_URL", survivor.peerUrl())
+                    .run();
+            assertThat(commands.exit()).as("%s", commands).isZero();
+            assertThat(survivor.start().exit()).isZero();
+            lab.startWhenDone(replacements, waiting);
+
+            lab.awaitMembers(lab.nodes());
+            lab.awaitQuorum();
+            assertThat(lab.clusters()).hasSize(1).doesNotContain(oldCluster);
+            assertThat(lab.nodes())
+                    .allSatisfy(node -> assertThat(node.etcd().get("/kept")).isPresent());
+            long bump = Servers.areNewest() ? 1_000_000_000 : 0;
+            assertThat(survivor.etcd().get("/quorum").orElseThrow().modRevision())
+                    .isGreaterThan(revision + bump);
+            assertThat(survivor.dataDir.toFile().list()).containsExactlyInAnyOrder("member", "member.old");
+        }
+    }
+}
