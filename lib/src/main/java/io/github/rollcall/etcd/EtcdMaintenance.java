@@ -151,6 +151,7 @@ public final class EtcdMaintenance implements AutoCloseable {
      * @throws IOException if writing fails; the transfer is then cancelled
      */
     public void snapshot(OutputStream out) throws IOException {
+        long start = System.nanoTime();
         CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         ClientCall<SnapshotRequest, SnapshotResponse> call =
                 endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
@@ -162,7 +163,7 @@ public final class EtcdMaintenance implements AutoCloseable {
                 chunks.next().getBlob().writeTo(out);
             }
         } catch (StatusRuntimeException e) {
-            throw EtcdErrors.of(e, member.toString(), SNAPSHOT_TIMEOUT);
+            throw failure(e, Duration.ofNanos(System.nanoTime() - start));
         } finally {
             call.cancel("the snapshot is no longer being read", null);
         }
@@ -178,15 +179,22 @@ public final class EtcdMaintenance implements AutoCloseable {
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
         for (int attempt = 1; ; attempt++) {
             String token = endpoint.token();
+            long start = System.nanoTime();
             try {
                 return EtcdEndpoints.await(endpoint.ask(method, request, limit), limit);
             } catch (ExecutionException | TimeoutException e) {
-                RollcallException failure = EtcdErrors.of(e, member.toString(), limit);
+                Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+                RollcallException failure = failure(e, elapsed.compareTo(limit) < 0 ? elapsed : limit);
                 if (attempt > 1 || !endpoint.logIn(String.valueOf(failure.getMessage()), token)) {
                     throw failure;
                 }
             }
         }
+    }
+
+    /** Reports the time that was actually spent, because a failed keep-alive ping ends a long call before its deadline. */
+    private RollcallException failure(Exception cause, Duration elapsed) {
+        return EtcdErrors.of(cause, member.toString(), Duration.ofSeconds(Math.round(elapsed.toMillis() / 1000.0)));
     }
 
     private ResponseHeader checked(ResponseHeader header) {
