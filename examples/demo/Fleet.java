@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** The demo's Auto Scaling group, with a metadata service for each instance, and its load balancers. Not thread-safe. */
 final class Fleet {
@@ -20,6 +21,7 @@ final class Fleet {
     private final Moto moto;
     private final Path lab;
     private final List<Node> nodes = new ArrayList<>();
+    private char nextName = 'a';
 
     /** Which instances are registered, by the name of the load balancer. */
     private final Map<String, Supplier<List<String>>> balancers = new LinkedHashMap<>();
@@ -29,12 +31,25 @@ final class Fleet {
         this.moto = moto;
         this.lab = lab;
         moto.loopbackGroup(GROUP, ThreadLocalRandom.current().nextInt(2, 250), 3);
-        moto.group(GROUP).forEach(id -> addNode(String.valueOf((char) ('a' + nodes.size())), id));
+        moto.group(GROUP).forEach(id -> addNode(id));
         addClassic("web");
-        moto.targetGroup("api", TargetTypeEnum.INSTANCE);
-        balancers.put("tg/api", () -> moto.targets("api").stream()
+        addTargetGroup("api");
+    }
+
+    /** Adds an empty target group of type instance. */
+    void addTargetGroup(String name) {
+        moto.targetGroup(name, TargetTypeEnum.INSTANCE);
+        balancers.put("tg/" + name, () -> moto.targets(name).stream()
                 .map(target -> target.split(":")[0])
                 .toList());
+    }
+
+    /** Adds an empty S3 bucket, and returns its name. */
+    String addBucket(String name) {
+        try (S3Client s3 = moto.client(S3Client.builder().forcePathStyle(true))) {
+            s3.createBucket(r -> r.bucket(name));
+        }
+        return name;
     }
 
     /** Adds an empty classic load balancer. */
@@ -43,7 +58,8 @@ final class Fleet {
         balancers.put("elb/" + name, () -> moto.members(name));
     }
 
-    private Node addNode(String name, String id) {
+    private Node addNode(String id) {
+        String name = String.valueOf(nextName++);
         String address = moto.privateIp(id);
         MetadataServer metadata = MetadataServer.of(id, address);
         Map<String, String> environment = new LinkedHashMap<>();
@@ -67,7 +83,7 @@ final class Fleet {
         List<String> known = nodes.stream().map(Node::id).toList();
         List<String> now = moto.group(GROUP);
         return addNode(
-                "d", now.stream().filter(id -> !known.contains(id)).findFirst().orElseThrow());
+                now.stream().filter(id -> !known.contains(id)).findFirst().orElseThrow());
     }
 
     /** Whether a load balancer has the node. @param balancer {@code elb/NAME} or {@code tg/NAME} */

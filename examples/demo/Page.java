@@ -19,6 +19,12 @@ final class Page {
         System.out.println(line);
     }
 
+    /** Prints the start of a line, which the next {@link #print} completes. */
+    synchronized void begin(String text) {
+        System.out.print(text);
+        System.out.flush();
+    }
+
     void heading(String text) {
         print("\n" + paint(CYAN, text) + "\n" + paint(DIM, "-".repeat(text.length())));
     }

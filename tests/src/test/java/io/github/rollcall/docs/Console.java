@@ -237,8 +237,7 @@ final class Console implements AutoCloseable {
                 .err()
                 .replace(node.parameters.toString(), "/run/etcd/cluster")
                 // etcd takes no changes in the first seconds after a start: those of the other members here.
-                .replaceAll(
-                        "(?m)^.*: (not yet .*unhealthy cluster\"|.*unhealthy cluster; retrying|works again)\\n", "");
+                .replaceAll("(?m)^.*: (not yet .*unhealthy cluster\"|.*unhealthy cluster; retrying|recovered)\\n", "");
     }
 
     private static String read(Path file) {

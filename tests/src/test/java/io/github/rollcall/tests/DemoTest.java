@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class DemoTest {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
-    private static final String WAITING = "Enter goes on.";
+    private static final String WAITING = "Press Enter to continue.";
 
     private Run demo;
 
@@ -79,7 +79,7 @@ class DemoTest {
         Moto aws = Moto.at(URI.create(exported("AWS_ENDPOINT_URL")));
         assertThat(aws.members("web")).isEmpty();
         List<String> founders = aws.group("fleet");
-        assertThat(shown("The scene")).contains(founders);
+        assertThat(shown("The fleet")).contains(founders);
 
         awaitPart(2);
         EtcdConnection etcd = EtcdServer.connect(URI.create(endpoint()));
@@ -87,10 +87,11 @@ class DemoTest {
         assertThat(etcd.cluster().members().members())
                 .extracting(EtcdMember::name)
                 .containsExactlyInAnyOrderElementsOf(members);
-        assertThat(members).isNotEqualTo(founders);
+        assertThat(members).doesNotContainAnyElementsOf(founders);
+        assertThat(etcd.get("/greeting").orElseThrow().value()).isEqualTo("hello");
         assertThat(shown("etcd-aws-cluster: "))
                 .contains(members)
-                .contains("verdict new", "verdict eject", "verdict join");
+                .contains("verdict new", "verdict eject", "verdict join", "restore done");
 
         awaitPart(3);
         assertThat(aws.members("web")).isEqualTo(members);
@@ -101,6 +102,7 @@ class DemoTest {
         assertThat(aws.members("web")).hasSize(2);
         assertThat(shown("clustercron: ")).containsOnlyOnce("this instance is master master=" + members.get(0));
         assertThat(etcd.all("/clustercron/report/")).hasSize(1);
+        assertThat(shown("clustercron: ")).contains("reason=spot").containsPattern("report .* ok");
 
         awaitPart(5);
         if (demo.out().contains("Docker                   not available")) {
@@ -116,6 +118,9 @@ class DemoTest {
                             .list(List.of(), List.of()))
                     .hasSize(1);
             awaitPart(6);
+            assertThat(shown("lbmanager: "))
+                    .containsPattern("alb/us-east-1/cart: changed registered=" + members.get(0));
+            assertThat(aws.targets("cart")).isEmpty();
         }
         assertThat(aws.members("shop")).hasSize(1).allMatch(aws.members("web")::contains);
         assertThat(etcd.all("/lbManager/elb/")).hasSize(1);
@@ -124,19 +129,59 @@ class DemoTest {
         List<ProcessHandle> started = demo.handle().descendants().toList();
         assertThat(started).isNotEmpty();
         demo.type("\n");
-        awaitOutput("Ctrl-C, Enter or SIGTERM ends the demo and removes everything.");
-        String staying = shown("What next");
+        awaitOutput("Press Ctrl-C or Enter to end the demo and remove everything.");
+        String staying = shown("Next steps");
         assertThat(staying).contains("export AWS_ENDPOINT_URL=" + exported("AWS_ENDPOINT_URL"));
         try (InputStream page =
-                URI.create(first("page for people is\\s(\\S+)")).toURL().openStream()) {
+                URI.create(first("status\\spage\\sis\\s(\\S+)")).toURL().openStream()) {
             assertThat(page).asString(UTF_8).contains("<html", "lbmanager");
         }
+        followTutorial(staying, bin, aws);
         assertThat(aws.members("web")).hasSize(2);
         assertThat(etcd.cluster().members().members()).hasSize(3);
         demo.type("\n");
         assertThat(demo.exit()).as("%s", demo).isZero();
         assertThat(demo.out()).doesNotContain("\033", "this part failed");
         assertNothingIsLeft(started);
+    }
+
+    /** Runs the tutorial's commands for the demo in one shell, with the variables that the demo has printed. */
+    private static void followTutorial(String staying, Path bin, Moto aws) throws IOException {
+        String page = Files.readString(ToolRunner.root().resolve("docs/tutorial.md"));
+        String steps = page.substring(page.indexOf("## 2."), page.indexOf("## 6."));
+        StringBuilder script = new StringBuilder();
+        staying.lines().filter(line -> line.startsWith("  export ")).forEach(line -> script.append(line)
+                .append('\n'));
+        // A reader waits for the log line before the next step.
+        String ready =
+                "until [ \"$(grep -c 'elb-presence: ready' \"$0\")\" = \"$(jobs -p | wc -l)\" ]; do sleep 0.1; done\n";
+        Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
+                .matcher(steps)
+                .results()
+                .map(block -> block.group(1))
+                .forEach(block -> script.append(block.replace(" &\n", " 2>>\"$0\" &\n" + ready)));
+
+        Run shell = ToolRunner.command(
+                        "bash",
+                        "-c",
+                        script.toString(),
+                        Files.createFile(bin.resolve("log")).toString())
+                .env("PATH", bin + ":" + System.getenv("PATH"))
+                .start(ToolRunner.root(), "");
+
+        assertThat(shell.exit(PATIENCE)).as("%s", shell).isZero();
+        assertThat(shell.out().lines())
+                .as("%s", shell)
+                .containsSubsequence(
+                        "report sent",
+                        "exit code 0",
+                        "exit code 1",
+                        "report sent",
+                        "exit code 0",
+                        "report sent",
+                        "exit code 0",
+                        "exit code 1");
+        assertThat(aws.members("tutorial")).isEmpty();
     }
 
     /** As nobody, and yet the owner of the caches of the user who tests, in a terminal that does not know its size. */
@@ -158,7 +203,7 @@ class DemoTest {
                 .env("HOME", elsewhere.toString())
                 .startWithOpenInput();
         // moto runs, and three tools.
-        awaitOutput("each gets the same founders");
+        awaitOutput("The tool runs before each start of etcd");
         List<ProcessHandle> started = demo.handle().descendants().toList();
         assertThat(started).hasSizeGreaterThan(1);
 
@@ -167,7 +212,7 @@ class DemoTest {
 
         assertThat(demo.exit()).as("%s", demo).isZero();
         assertThat(demo.out())
-                .contains("not available: Docker needs root, and this is nobody", "\033[1;36mThe scene\033[0m")
+                .contains("not available: Docker needs root, and this is nobody", "\033[1;36mThe fleet\033[0m")
                 .doesNotContain("internal error");
         assertThat(elsewhere).as("what is not its cache").isEmptyDirectory();
         assertNothingIsLeft(started);
@@ -202,7 +247,7 @@ class DemoTest {
     }
 
     private String endpoint() {
-        return first("ETCDCTL_ENDPOINTS=([^,\\s]+)");
+        return first("(?s).*ETCDCTL_ENDPOINTS=([^,\\s]+)");
     }
 
     private String exported(String variable) {

@@ -224,10 +224,18 @@ class IamPolicyTest {
         return answer;
     }
 
+    /** Returns the actions without which the tool must fail. */
     private static List<String> actions(JsonObject policy) {
         List<String> actions = new ArrayList<>();
         for (JsonElement statement : policy.getAsJsonArray("Statement")) {
-            statement.getAsJsonObject().getAsJsonArray("Action").forEach(a -> actions.add(a.getAsString()));
+            JsonElement sid = statement.getAsJsonObject().get("Sid");
+            if (sid == null || !sid.getAsString().matches("Optional.*|WaitForPropagation")) {
+                statement.getAsJsonObject().getAsJsonArray("Action").forEach(a -> actions.add(a.getAsString()));
+            }
+        }
+        // Elastic Load Balancing calls EC2 on the caller's behalf, which moto does not do.
+        if (actions.stream().anyMatch(action -> action.startsWith("elasticloadbalancing:"))) {
+            actions.removeIf(action -> action.startsWith("ec2:Describe"));
         }
         return actions;
     }
