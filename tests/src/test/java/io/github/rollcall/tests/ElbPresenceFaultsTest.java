@@ -175,7 +175,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         String web = moto.classic();
         metadata.is(mood);
         Run run = started("--elb", web, "-v").says("still failing");
-        assertThat(run.count("retrying")).isOne();
+        assertThat(run.count("warning: ")).isOne();
 
         metadata.is(WELL);
 
