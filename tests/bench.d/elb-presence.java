@@ -18,13 +18,16 @@
 
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Measurements;
+import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 class ElbPresenceBench {
@@ -51,7 +54,7 @@ class ElbPresenceBench {
             """;
 
     public static void main(String... args) throws Exception {
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 7;
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 2;
         Measurements measured = new Measurements();
         try (Moto moto = Moto.start();
                 AwsProxy aws = AwsProxy.before(moto)) {
@@ -59,10 +62,14 @@ class ElbPresenceBench {
             Map<String, ToolRunner> contestants = contestants();
             for (int run = -1; run < runs; run++) {
                 for (Map.Entry<String, ToolRunner> c : contestants.entrySet()) {
+                    System.err.printf("%s: %s%n", run < 0 ? "warm-up" : "run " + (run + 1), c.getKey());
                     String web = moto.classic();
-                    Measurements into = run < 0 ? new Measurements() : measured;
+                    if (run < 0) {
+                        warmUp(moto, web, c.getValue().aws(aws.url()).args(web, id));
+                        continue;
+                    }
                     measure(
-                            into,
+                            measured,
                             c.getKey(),
                             aws,
                             moto,
@@ -71,13 +78,69 @@ class ElbPresenceBench {
                             c.getValue().aws(aws.url()).args(web, id));
                 }
             }
+            System.out.printf("elb-presence, %d runs in turn after a warm-up%n%s", runs, measured);
+            System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(moto, id, runs));
         }
-        System.out.printf("elb-presence, %d runs in turn after one that does not count%n%s", runs, measured);
         System.out.printf(
                 "%ndownloads: elb-presence %.1f MiB; awscli and botocore %s MiB unpacked%n",
                 jars().map(ElbPresenceBench::size).mapToLong(Long::longValue).sum() / 1024.0 / 1024.0,
                 pythonPackages());
         System.exit(0);
+    }
+
+    private static void warmUp(Moto moto, String web, ToolRunner tool) throws InterruptedException {
+        try (Run run = tool.start()) {
+            awaitMembers(moto, web, 1, run);
+            run.signal("TERM").exit();
+        }
+    }
+
+    private static void awaitMembers(Moto moto, String web, int count, Run run) throws InterruptedException {
+        while (moto.members(web).size() != count) {
+            if (!run.isAlive()) {
+                throw new IllegalStateException(run.toString());
+            }
+            Thread.sleep(2);
+        }
+    }
+
+    /** Runs the tool with and without polling side by side, so that both are measured over the same idle period. */
+    private static Measurements notices(Moto moto, String id, int runs) throws InterruptedException {
+        Measurements measured = new Measurements();
+        String plainName = "without --leave-on";
+        String pollingName = "--leave-on spot,scale-in";
+        for (int run = 1; run <= runs; run++) {
+            System.err.printf("run %d: Spot notice%n", run);
+            String web = moto.classic();
+            try (MetadataServer metadata = MetadataServer.of(id, "10.0.0.1").targetState("InService")) {
+                ToolRunner tool =
+                        ToolRunner.installed("elb-presence").aws(moto.url()).on(metadata);
+                try (Run plain = tool.args("--elb", moto.classic()).start().says("ready");
+                        Run polling = tool.args("--elb", web, "--leave-on", "spot,scale-in")
+                                .start()
+                                .says("ready")) {
+                    Thread.sleep(2_000);
+                    double plainCpu = Measurements.cpu(plain.handle());
+                    double pollingCpu = Measurements.cpu(polling.handle());
+                    // The random part spreads the notice over the polling interval.
+                    long idleMillis = 15_000 + ThreadLocalRandom.current().nextInt(1_000);
+                    Thread.sleep(idleMillis);
+                    addIdle(measured, plainName, plain, plainCpu, idleMillis);
+                    addIdle(measured, pollingName, polling, pollingCpu, idleMillis);
+                    long noticeAt = System.nanoTime();
+                    metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
+                    awaitMembers(moto, web, 0, polling);
+                    measured.add(pollingName, "notice to deregistered s", (System.nanoTime() - noticeAt) / 1e9);
+                }
+            }
+        }
+        return measured;
+    }
+
+    private static void addIdle(Measurements measured, String who, Run run, double cpuBefore, long idleMillis) {
+        double cpuMillis = (Measurements.cpu(run.handle()) - cpuBefore) * 1_000;
+        measured.add(who, "idle CPU %", 100 * cpuMillis / idleMillis);
+        measured.add(who, "idle RSS MiB", Measurements.rss(run.handle()));
     }
 
     private static Map<String, ToolRunner> contestants() {
