@@ -219,10 +219,11 @@ class LbManagerBench {
         return sorted[(sorted.length * percent + 99) / 100 - 1];
     }
 
-    /** Returns the installed command on the newest JDK. */
+    /** Returns the installed command on the newest JDK. It inherits {@code ROLLCALL_JAVA_OPTIONS}, for profiling. */
     private static ToolRunner newestInstalled(StandInElb aws, EtcdServer etcd, String... args) {
         List<ToolRunner> ways = List.copyOf(ToolRunner.ways("lbmanager").values());
         return withEtcdctl(ways.get(ways.size() - 1), aws, etcd)
+                .env("ROLLCALL_JAVA_OPTIONS", System.getenv().getOrDefault("ROLLCALL_JAVA_OPTIONS", ""))
                 .args("--aws-rate", "50")
                 .args(args);
     }
