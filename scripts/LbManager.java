@@ -52,7 +52,8 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             LbManager.Plan.class,
             LbManager.Status.class,
             LbManager.Announce.class,
-            LbManager.Purge.class
+            LbManager.Purge.class,
+            LbManager.ImportV2.class
         },
         exitCodeList = {
             "0:success, or a daemon was stopped by a signal",
@@ -241,13 +242,36 @@ class LbManager extends Tool {
         }
     }
 
+    @Command(
+            name = "import-v2",
+            header = "Copies keys that were written with etcd's v2 API to the v3 API.",
+            exitCodeList = {
+                "0:all keys were copied, or --follow was stopped by a signal",
+                "64:invalid option",
+                "65:malformed keys were skipped; all others were copied",
+                "69, 75:etcd is unreachable or busy",
+                "70:internal error",
+                "77:etcd refused access",
+                "78:the v2 API is not enabled, or has no such path"
+            },
+            footer = "  lbmanager import-v2 --follow")
+    static class ImportV2 extends Subcommand {
+        @Mixin
+        private V2ImportOptions options;
+
+        @Override
+        public Integer call() {
+            return new V2Import(options, keys, stopOnSignals()).run(System.out);
+        }
+    }
+
     abstract static class Subcommand extends Tool {
         @Mixin
         ManagerOptions.Keys keys;
 
         Survey survey(ManagerOptions.LoadBalancers balancers) {
             try (EtcdConnection etcd = keys.connect()) {
-                return new Survey(etcd, keys.path(), balancers);
+                return Survey.of(etcd, keys, balancers);
             }
         }
     }

@@ -77,6 +77,11 @@ public final class DesiredState {
         return Set.copyOf(balancers.keySet());
     }
 
+    /** Returns true if there is no key at all, not even a malformed one. */
+    synchronized boolean isEmpty() {
+        return balancers.isEmpty() && malformed.count() == 0;
+    }
+
     synchronized boolean hasKeys(LoadBalancerId balancer) {
         return balancers.containsKey(balancer);
     }

@@ -45,6 +45,7 @@ public final class ManagerService implements Monitored {
     }
 
     private final Log log = Log.of("lbmanager");
+    private final ManagerOptions.Keys keys;
     private final Duration resync;
     private final Shutdown shutdown;
     private final Threads threads;
@@ -76,6 +77,7 @@ public final class ManagerService implements Monitored {
             Shutdown shutdown) {
         String configPath = keys.path();
         Planner planner = how.planner();
+        this.keys = keys;
         this.shutdown = shutdown;
         resync = how.timing.resync;
         threads = new Threads(shutdown::fail);
@@ -109,6 +111,7 @@ public final class ManagerService implements Monitored {
         // A standby replica is ready once it could take over.
         var unused = (leadership.isContested() ? keysLoaded : firstActive)
                 .thenRun(() -> threads.watched(() -> becomeReady(monitoring)));
+        unused = keysLoaded.thenRun(() -> threads.start("v2-hint", this::warnAboutV2Keys));
         leadership.start(activation, threads);
         Thread watching = threads.start("etcd", watcher::run);
         threads.watched(() -> {
@@ -139,6 +142,7 @@ public final class ManagerService implements Monitored {
     public int runOnce() {
         phase = Phase.RUNNING_ONCE;
         watcher.readOnce();
+        warnAboutV2Keys();
         loop.resume(loadRecords());
         CompletableFuture<Void> settled = loop.whenSettled();
         shutdown.onRequest(() -> settled.complete(null));
@@ -182,6 +186,15 @@ public final class ManagerService implements Monitored {
         loop.keysChanged(balancers);
         log.info("initial keys loaded", "keys", revisions.size(), "load-balancers", balancers.size());
         keysLoaded.complete(null);
+    }
+
+    private void warnAboutV2Keys() {
+        if (desired.isEmpty()) {
+            V2Hint.find(keys).ifPresent(hint -> {
+                log.warn(hint);
+                status.showWhileThereAreNoKeys(hint);
+            });
+        }
     }
 
     private void etcdReset(String reason) {

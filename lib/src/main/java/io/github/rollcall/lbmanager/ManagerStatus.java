@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -28,12 +29,17 @@ final class ManagerStatus {
     private final DesiredState desired;
     private final HealthCache health;
     private final ChangeHistory history;
+    private volatile Optional<String> noKeysHint = Optional.empty();
 
     ManagerStatus(ReconcileLoop loop, DesiredState desired, HealthCache health, ChangeHistory history) {
         this.loop = loop;
         this.desired = desired;
         this.health = health;
         this.history = history;
+    }
+
+    void showWhileThereAreNoKeys(String hint) {
+        noKeysHint = Optional.of(hint);
     }
 
     /**
@@ -66,6 +72,9 @@ final class ManagerStatus {
             }
         }
         addMalformedKeys(notices);
+        if (desired.isEmpty()) {
+            noKeysHint.ifPresent(hint -> notices.add(new Status.Notice(Status.Level.WARNING, hint, "")));
+        }
         health.retain(states.stream().map(LoadBalancerSnapshot::id).collect(Collectors.toSet()));
         List<Status.Subject> subjects = states.stream().map(this::subject).toList();
         return new Status(role(leadership), notices, subjects, history.newestFirst());

@@ -74,6 +74,19 @@ public final class Survey {
     }
 
     /**
+     * Reads etcd and AWS like the constructor. If there are no keys, it also warns about keys in etcd's v2 API.
+     *
+     * @throws RollcallException if etcd cannot be read
+     */
+    public static Survey of(EtcdConnection etcd, ManagerOptions.Keys keys, ManagerOptions.LoadBalancers balancers) {
+        Survey survey = new Survey(etcd, keys.path(), balancers);
+        if (survey.desired.isEmpty()) {
+            V2Hint.find(keys).ifPresent(Log.of("lbmanager")::warn);
+        }
+        return survey;
+    }
+
+    /**
      * Deletes all keys below the path, including malformed ones, without asking. {@link KeyPurge} also shows the consequences.
      *
      * @param dryRun true to count the keys instead of deleting them
