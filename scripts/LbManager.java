@@ -4,10 +4,12 @@
 // CompileThresholdScaling avoids compiling code that runs only at startup.
 // The reflection properties avoid generating classes at startup.
 // Netty's flight recorder events would slow down the start.
+// A young generation of 24 MiB holds the garbage of a resync, which would otherwise fill the old generation.
 // The free ratios shrink the heap after a peak.
 // TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
 // Allowing native access avoids warnings on JDK 24 and later.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m -XX:MaxRAMPercentage=60
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn24m
+// -XX:MaxRAMPercentage=60
 //RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000

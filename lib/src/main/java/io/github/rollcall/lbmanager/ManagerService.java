@@ -115,7 +115,9 @@ public final class ManagerService implements Monitored {
         leadership.start(activation, threads);
         Thread watching = threads.start("etcd", watcher::run);
         threads.watched(() -> {
+            HeapTrimmer heap = HeapTrimmer.ofThisProcess();
             while (shutdown.sleepUnlessStopped(resync)) {
+                heap.trimIfGrown();
                 resync();
             }
         });

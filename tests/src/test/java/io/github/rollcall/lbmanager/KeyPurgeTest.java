@@ -1,17 +1,17 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.harness.EtcdServer;
-import java.net.HttpURLConnection;
-import io.github.rollcall.harness.Servers;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Servers;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,8 @@ class KeyPurgeTest extends LbManagerFixture {
         assumeFalse(Servers.areNewest(), "etcd 3.6 has no v2 API");
         try (EtcdServer old = EtcdServer.start("--enable-v2")) {
             String key = "/lbManager/elb/us-east-1/web/multiple/i-1";
-            HttpURLConnection put = (HttpURLConnection) URI.create(old.url() + "/v2/keys" + key).toURL().openConnection();
+            HttpURLConnection put = (HttpURLConnection)
+                    URI.create(old.url() + "/v2/keys" + key).toURL().openConnection();
             put.setRequestMethod("PUT");
             assertThat(put.getResponseCode()).isEqualTo(201);
             InProcess tool = lbmanager().env("ETCDCTL_ENDPOINTS", old.url().toString());

@@ -1,0 +1,26 @@
+package io.github.rollcall.lbmanager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class HeapTrimmerTest {
+    @Test
+    void collectsOnlyAfterSubstantialGrowth() {
+        long live = 2 * HeapTrimmer.SLACK;
+        AtomicLong used = new AtomicLong(live + 1);
+        HeapTrimmer trimmer = new HeapTrimmer(used::get, () -> used.set(live));
+
+        trimmer.trimIfGrown();
+        assertThat(used).hasValue(live);
+
+        used.set(2 * live);
+        trimmer.trimIfGrown();
+        assertThat(used).hasValue(2 * live);
+
+        used.incrementAndGet();
+        trimmer.trimIfGrown();
+        assertThat(used).hasValue(live);
+    }
+}
