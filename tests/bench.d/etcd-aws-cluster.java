@@ -20,17 +20,20 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.harness.ToolRunner.Run;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
 class EtcdAwsClusterBench {
-    /** Group, addresses, the first member that answers, add, print; no check of anything. */
+    private static final String SHELL_NAME = "sh, awscli, curl and jq";
+
+    /** Reads the group, adds this node through the first member that responds, and prints the result. It checks nothing. */
     private static final String SHELL =
             """
             set -eu
@@ -62,30 +65,31 @@ class EtcdAwsClusterBench {
         System.setProperty("aws.accessKeyId", "AKIAROLLCALLTEST");
         System.setProperty("aws.secretAccessKey", "test");
         System.setProperty("aws.region", Moto.REGION);
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 7;
-        Measurements founding = new Measurements();
-        Measurements joining = new Measurements();
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
+        progress("installing the tool");
         Map<String, Function<Node, ToolRunner>> contestants = new LinkedHashMap<>();
-        try (EtcdLab empty = EtcdLab.of(3);
-                AwsProxy theirs = AwsProxy.before(Moto.shared());
-                EtcdLab cluster = EtcdLab.cluster(3)) {
+        ToolRunner.ways("etcd-aws-cluster").forEach((name, tool) -> contestants.put(name, node -> node.own(tool)));
+        contestants.put(SHELL_NAME, EtcdAwsClusterBench::shell);
+        System.out.printf("etcd-aws-cluster, %d runs in turn after one warm-up run%n", runs);
+        System.out.printf("%njoin, to a cluster of 3%n%s", joining(contestants, runs));
+        System.out.printf(
+                "%nnew, on the last node of a group of 3 while the others wait%n%s", founding(contestants, runs));
+        System.exit(0);
+    }
+
+    private static Measurements joining(Map<String, Function<Node, ToolRunner>> contestants, int runs)
+            throws InterruptedException {
+        Measurements results = new Measurements();
+        progress("starting a cluster");
+        try (EtcdLab cluster = EtcdLab.cluster(3)) {
             Node newcomer = cluster.scale(4).get(0);
-            // Adding is refused for some seconds after a start.
-            Thread.sleep(8_000);
-            ToolRunner.ways("etcd-aws-cluster").forEach((name, tool) -> contestants.put(name, node -> node.own(tool)));
-            contestants.put("sh, awscli, curl and jq", EtcdAwsClusterBench::shell);
-            for (int run = -1; run < runs; run++) {
+            // etcd rejects additions for five seconds after a start.
+            Thread.sleep(6_000);
+            for (int run = 0; run <= runs; run++) {
+                progress("join, " + (run == 0 ? "warm-up" : "run " + run + " of " + runs));
                 for (Map.Entry<String, Function<Node, ToolRunner>> c : contestants.entrySet()) {
-                    List<Node> nodes = empty.nodes();
-                    List<Run> others = c.getKey().startsWith("sh") ? List.of() : waiting(nodes.subList(1, 3), theirs);
                     measure(
-                            run < 0 ? new Measurements() : founding,
-                            c.getKey(),
-                            c.getValue().apply(nodes.get(0)),
-                            empty.aws);
-                    others.forEach(Run::exit);
-                    measure(
-                            run < 0 ? new Measurements() : joining,
+                            run == 0 ? new Measurements() : results,
                             c.getKey(),
                             c.getValue().apply(newcomer),
                             cluster.aws);
@@ -93,18 +97,45 @@ class EtcdAwsClusterBench {
                 }
             }
         }
-        System.out.printf("etcd-aws-cluster, %d runs in turn after one that does not count%n", runs);
-        System.out.printf("%nnew, on the last of a group of 3 where the others wait%n%s", founding);
-        System.out.printf("%njoin, to a cluster of 3%n%s", joining);
-        System.exit(0);
+        return results;
     }
 
-    /** The tool on these nodes, where it waits for the one that is measured; their calls to AWS are not counted. */
-    private static List<Run> waiting(List<Node> nodes, AwsProxy theirs) {
-        List<Run> runs =
-                nodes.stream().map(n -> n.process().aws(theirs.url()).start()).toList();
+    private static Measurements founding(Map<String, Function<Node, ToolRunner>> contestants, int runs) {
+        Measurements results = new Measurements();
+        try (EtcdLab empty = EtcdLab.of(3);
+                AwsProxy theirs = AwsProxy.before(Moto.shared())) {
+            List<Node> nodes = empty.nodes();
+            for (int run = 0; run <= runs; run++) {
+                progress("new, " + (run == 0 ? "warm-up" : "run " + run + " of " + runs));
+                for (Map.Entry<String, Function<Node, ToolRunner>> c : contestants.entrySet()) {
+                    List<ToolRun> others =
+                            c.getKey().equals(SHELL_NAME) ? List.of() : waiting(nodes.subList(1, 3), theirs);
+                    measure(
+                            run == 0 ? new Measurements() : results,
+                            c.getKey(),
+                            c.getValue().apply(nodes.get(0)),
+                            empty.aws);
+                    others.forEach(ToolRun::exit);
+                }
+            }
+        }
+        return results;
+    }
+
+    private static void progress(String step) {
+        System.err.println("etcd-aws-cluster: " + step);
+    }
+
+    /**
+     * Starts the tool on the other founders, and returns when they wait for the measured node. They run in this process, because
+     * on real instances they would not compete with it for the processors. Their calls to AWS are not counted.
+     */
+    private static List<ToolRun> waiting(List<Node> nodes, AwsProxy theirs) {
+        List<InProcess.Run> runs = nodes.stream()
+                .map(node -> node.toolWithVariables().aws(theirs.url()).start())
+                .toList();
         runs.forEach(run -> run.says("has not reported that it has no data"));
-        return runs;
+        return List.copyOf(runs);
     }
 
     private static ToolRunner shell(Node node) {
