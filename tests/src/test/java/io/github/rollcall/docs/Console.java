@@ -194,7 +194,7 @@ final class Console implements AutoCloseable {
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
         tool = words.get(0).equals("etcd-presence")
                 ? tool.env("DOCKER_HOST", DockerServer.shared().host())
-                : tool.args("--endpoint-url", moto.url().toString());
+                : tool.aws(moto.url());
         Run run = tool.args(args.toArray(String[]::new)).start();
         open.push(run);
         last = run;

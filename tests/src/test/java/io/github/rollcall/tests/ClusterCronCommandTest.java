@@ -498,6 +498,6 @@ class ClusterCronCommandTest extends ClusterCronScene {
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.out()).isEmpty();
-        assertThat(run.err()).contains("'B?...'").contains("LC_ALL=C.UTF-8").hasLineCount(1);
+        assertThat(run.err()).contains("argument 5 ").contains("LC_ALL=C.UTF-8").hasLineCount(1);
     }
 }
