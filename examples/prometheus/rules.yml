@@ -11,7 +11,8 @@ groups:
           summary: "{{ $labels.target }} has {{ $labels.instance }} registered, and it gets no traffic"
           runbook: "elb-presence --status --elb NAME (or --target-group NAME) on the instance names the reason that AWS gives; look at the health check."
       - alert: RollcallNotRegistered
-        expr: rollcall_target_registered == 0
+        # An instance in standby or in a warm pool is meant to be deregistered.
+        expr: rollcall_target_registered == 0 unless on(instance) rollcall_lifecycle_absent == 1
         for: 5m
         labels: {severity: page}
         annotations:

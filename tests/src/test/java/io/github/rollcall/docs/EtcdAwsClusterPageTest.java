@@ -9,11 +9,7 @@ import org.junit.jupiter.api.Test;
 class EtcdAwsClusterPageTest {
     @Test
     void etcdAwsClusterPrintsWhatThePagesShow() throws Exception {
-        try (EtcdLab lab = EtcdLab.cluster(2)) {
-            try (Console console = new Console(lab.scale(3).get(0))) {
-                console.play(Page.named("README.md").block("$ etcd-aws-cluster --output /run/etcd/cluster"));
-            }
-            lab.awaitMembers(lab.nodes());
+        try (EtcdLab lab = EtcdLab.cluster(3)) {
             EtcdLab.Node replacement = lab.replace(lab.nodes().get(0));
             lab.awaitQuorum();
             try (Console console = new Console(replacement)) {

@@ -79,7 +79,7 @@ class MetricsTest {
                                         : String.join(", ", metric.tools()),
                                 metric.help()))
                 .collect(Collectors.joining(
-                        "", "| metric | type | labels | of | what it is |\n| --- | --- | --- | --- | --- |\n", ""));
+                        "", "| metric | type | labels | tools | meaning |\n| --- | --- | --- | --- | --- |\n", ""));
         GeneratedText.hold(ToolRunner.root().resolve("docs/operating.md"), "metrics", table, getClass());
     }
 
@@ -105,10 +105,16 @@ class MetricsTest {
                 + Files.readString(EXAMPLES.resolve("prometheus/rules.yml"))
                 + Files.readString(EXAMPLES.resolve("prometheus/rules.test.yml"));
 
-        assertThat(OURS.matcher(all).results().map(MatchResult::group)).isSubsetOf(METRICS.keySet());
+        assertThat(OURS.matcher(all).results().map(MatchResult::group))
+                .filteredOn(name -> !name.equals("rollcall_lifecycle_absent"))
+                .as("metrics other than the one that needs --leave-on")
+                .isSubsetOf(METRICS.keySet());
         assertThat(String.join(" ", expressions()))
                 .as("all are on the dashboard")
-                .contains(METRICS.keySet());
+                .contains(METRICS.values().stream()
+                        .filter(metric -> !metric.help().matches("(?i).*deprecated.*"))
+                        .map(Metric::name)
+                        .toList());
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Servers;
-import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code lbmanager import-v2} with a real etcd that serves both APIs. */
 class V2ImportTest {
@@ -38,20 +35,6 @@ class V2ImportTest {
 
     private final String path = "/lb" + TESTS.incrementAndGet();
     private final EtcdConnection v3 = etcd.connect();
-
-    @Command(name = "lbmanager")
-    static class Temporary extends Tool {
-        @Mixin
-        ManagerOptions.Keys keys;
-
-        @Mixin
-        V2ImportOptions options;
-
-        @Override
-        public Integer call() {
-            return new V2Import(options, keys, stopOnSignals()).run(System.out);
-        }
-    }
 
     @BeforeAll
     static void startEtcd() {
@@ -72,7 +55,8 @@ class V2ImportTest {
     }
 
     private InProcess importV2(String... args) {
-        return InProcess.of(Temporary::new)
+        return InProcess.script("LbManager")
+                .args("import-v2")
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .args("--config-path", path)
                 .args(args);
