@@ -1,6 +1,7 @@
 package io.github.rollcall.aws;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
@@ -101,6 +102,8 @@ public final class AwsClients {
 
     /** Loads the classes of a client and sets up TLS on another thread, while the command line is being parsed. */
     public static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> void prepare(Supplier<B> builder) {
+        // The other thread reads the trust store settings only once, so they must be in place first.
+        CallerEnvironment.applyNetworkProperties();
         Runnable work = () -> {
             try {
                 AwsEnvironment environment = new AwsEnvironment(System.getenv());

@@ -43,7 +43,9 @@ final class ClientFactory {
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
             B builder, String region, AwsCredentialsProvider credentials, ExecutionInterceptor... guards) {
         return AwsErrors.configuring(() -> SdkProfileGuard.build(() -> {
+            // As in the AWS CLI, --endpoint-url does not redirect the calls that obtain credentials.
             Optional.ofNullable(settings.endpoint())
+                    .filter(url -> !service(builder).equals("Sts"))
                     .or(() -> configuration.endpoint(service(builder), region))
                     .ifPresent(builder::endpointOverride);
             if (configuration.usesFips()) {

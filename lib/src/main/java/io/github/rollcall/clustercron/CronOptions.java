@@ -6,8 +6,10 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -239,10 +241,16 @@ public final class CronOptions extends OptionGroup {
         if (!hasPing() || command().isEmpty()) {
             return RunListener.NONE;
         }
-        PingUrl url = ping != null
-                ? PingUrl.parse("--ping", ping)
-                : PingUrl.parse(PING_VARIABLE, environment().getOrDefault(PING_VARIABLE, ""));
-        return new Ping(url, environment());
+        if (ping != null) {
+            return new Ping(PingUrl.parse("--ping", ping), environment());
+        }
+        try {
+            return new Ping(PingUrl.parse(PING_VARIABLE, environment().getOrDefault(PING_VARIABLE, "")), environment());
+        } catch (RollcallException malformed) {
+            // The variable applies to a whole crontab, so a mistake in it must not stop every job.
+            Log.of("ping").error(malformed.getMessage() + "; no ping is sent");
+            return RunListener.NONE;
+        }
     }
 
     private boolean hasPing() {

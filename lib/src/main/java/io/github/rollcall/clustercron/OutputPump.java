@@ -18,6 +18,9 @@ final class OutputPump {
     /** Linux's default limit for the size of a pipe. Output beyond it was written after the command had exited. */
     private static final long LARGEST_PIPE = 1024 * 1024;
 
+    /** A destination that accepts nothing for this long must not keep the job's lock any longer. */
+    private static final Duration STALLED = Duration.ofSeconds(30);
+
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final AtomicLong copied = new AtomicLong();
     private volatile boolean isReading;
@@ -61,14 +64,26 @@ final class OutputPump {
     }
 
     /**
-     * Waits until everything that the exited command wrote is copied, however slow the destination is. It does not wait for
+     * Waits until everything that the exited command wrote is copied, unless the destination has stalled. It does not wait for
      * background processes that keep the pipe open.
      */
     void drain() {
+        drain(STALLED);
+    }
+
+    void drain(Duration stalled) {
+        long seen = copied.get();
+        long progressAt = System.nanoTime();
         long limit = copied.get() + LARGEST_PIPE;
         int idlePolls = 0;
         while (idlePolls < IDLE_POLLS && copied.get() <= limit && !Waits.completes(ended, POLL)) {
             idlePolls += isReading ? 1 : 0;
+            if (copied.get() != seen) {
+                seen = copied.get();
+                progressAt = System.nanoTime();
+            } else if (System.nanoTime() - progressAt > stalled.toNanos()) {
+                return;
+            }
         }
     }
 }

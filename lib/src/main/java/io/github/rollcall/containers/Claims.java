@@ -51,6 +51,7 @@ final class Claims {
                 if (announced.containsKey(claim) || superseded.contains(claim)) {
                     continue;
                 }
+                supersedeWithdrawnRivals(announcement, publications);
                 sequence++;
                 String value = announcement.isSingle() ? publication.container().shortId() + "#" + sequence : "";
                 announced.put(claim, new Announced(announcement, sequence, value));
@@ -61,6 +62,24 @@ final class Claims {
                 }
             }
         }
+    }
+
+    /**
+     * An unhealthy or paused container has no key for lbmanager to delete in a switch. Without this, it would take the traffic
+     * back when it recovers.
+     */
+    private void supersedeWithdrawnRivals(Announcement winner, Collection<Publication> publications) {
+        if (!winner.isSingle()) {
+            return;
+        }
+        announced.forEach((claim, one) -> {
+            if (one.announcement().singlePrefix().equals(winner.singlePrefix())
+                    && !claim.key().equals(winner.key())
+                    && publications.stream()
+                            .anyMatch(rival -> !rival.isActive() && rival.id().equals(claim.containerId()))) {
+                superseded.add(claim);
+            }
+        });
     }
 
     /** Returns the announcement that a key was written for. */

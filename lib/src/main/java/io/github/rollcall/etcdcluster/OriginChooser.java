@@ -5,6 +5,7 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class OriginChooser {
     /** How long a listing is reused while the founders wait for each other. */
     private static final Duration FRESH = Duration.ofSeconds(4);
+
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     private static final Origin UNREAD = new Origin.Blocked(
             "has not listed the backups yet",
@@ -80,7 +83,7 @@ final class OriginChooser {
             return new Origin.Empty();
         }
         if (choice instanceof RestoreChoice.Latest) {
-            return restoredByStartedFounders(all, view).orElseGet(() -> restoring(all.get(0)));
+            return restoredByStartedFounders(all, view).orElseGet(() -> latest(all.get(0)));
         }
         return new Origin.Blocked(
                 "needs --restore",
@@ -101,6 +104,17 @@ final class OriginChooser {
             }
         }
         return Optional.empty();
+    }
+
+    /** A backup from a host with a wrong clock would stay the newest for a long time, however old its data is. */
+    private Origin latest(Backup newest) {
+        if (newest.time().isAfter(Instant.now().plus(CLOCK_SKEW))) {
+            return new Origin.Blocked(
+                    "needs --restore KEY",
+                    new Decision.Refuse("--restore latest: the newest backup, " + newest.describe()
+                            + ", is dated in the future; check the clocks, and choose a backup with --restore KEY"));
+        }
+        return restoring(newest);
     }
 
     private Origin restoring(Backup backup) {

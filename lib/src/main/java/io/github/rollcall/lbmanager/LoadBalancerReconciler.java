@@ -187,8 +187,12 @@ final class LoadBalancerReconciler {
                     .filter(earlier -> earlier.member().equals(successor))
                     .orElseGet(() -> SwitchOver.begin(successor, nanoTime.getAsLong()));
             boolean isInService = isInService(successor, balancer().health());
+            boolean isFixedWait = false;
             if (isInService && apis.apply(id) instanceof DnsApi dns) {
                 pending = pending.with(dnsChanges.poll(dns, id, pending.propagation()));
+                // Without GetChange the wait ends after 60 seconds. A shorter timeout would never let a switch finish.
+                isFixedWait = pending.propagation() instanceof DnsChanges.Propagation.Unidentified
+                        || pending.propagation() instanceof DnsChanges.Propagation.Unobservable;
                 isInService = pending.propagation() instanceof DnsChanges.Propagation.Complete;
             }
             if (isInService) {
@@ -200,7 +204,7 @@ final class LoadBalancerReconciler {
             Duration waited = Duration.ofNanos(nanoTime.getAsLong() - pending.since());
             Duration timeout = planner.rules().switchTimeout();
             Duration delay = Collections.min(List.of(LONGEST_SWITCH_POLL, FIRST_SWITCH_POLL.plus(waited.dividedBy(2))));
-            if (waited.compareTo(timeout) >= 0) {
+            if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
                 state.switchOverTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
                         successor + " is not in service after " + Durations.format(timeout)

@@ -104,7 +104,12 @@ final class Planner {
             return new Step.Settle(plan);
         }
         if (!waitsForSuccessor(situation)) {
-            return new Step.Deregister(plan);
+            boolean wouldBeEmpty =
+                    plan.deregister().containsAll(situation.actual().members());
+            // Half of the old members keep serving while their places go to new ones.
+            return refusals.lackRoom() && wouldBeEmpty
+                    ? new Step.Deregister(new ChangePlan(Set.of(), halfOf(plan.deregister()), Set.of(), null))
+                    : new Step.Deregister(plan);
         }
         // The successor needs only one free place. The other members, at least one, serve until it is in service.
         return refusals.lackRoom() && plan.deregister().size() > 1
@@ -119,6 +124,13 @@ final class Planner {
 
     private boolean waitsForSuccessor(Situation situation) {
         return situation.desired().memberClass() == MembershipKey.MemberClass.SINGLE && rules.switchTimeout() != null;
+    }
+
+    private static Set<Member> halfOf(Set<Member> members) {
+        return Set.copyOf(members.stream()
+                .sorted(Comparator.comparing(Member::toString))
+                .limit(Math.max(1, members.size() / 2))
+                .toList());
     }
 
     private static Set<Member> oneOf(Set<Member> members) {

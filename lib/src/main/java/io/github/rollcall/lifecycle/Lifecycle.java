@@ -211,6 +211,13 @@ public final class Lifecycle implements AutoCloseable {
                 areDone = false;
             }
         }
+        if (!isClosed
+                && !hooks.isEmpty()
+                && reader.failure() != null
+                && reader.reading().target() == TargetState.UNKNOWN) {
+            log.warn("the lifecycle state is unknown, so no lifecycle hook was completed");
+            areDone = false;
+        }
         isClosed = true;
         wake();
         return areDone;

@@ -34,8 +34,10 @@ public final class CallerEnvironment {
     /** The JVM reads these variables in this order, and a later one overrides an earlier one. */
     private static final List<String> JAVA_OPTIONS = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-    /** The prefixes of the system properties for TLS and proxies. The script {@code jbang} has the same list. */
+    /** The prefixes of the system properties for TLS, proxies and AWS. The script {@code jbang} lists the first two. */
     private static final List<String> NETWORK_PROPERTIES = List.of(
+            // Without aws.profile, for example, the tool would act under another identity.
+            "aws.",
             "javax.net.ssl.",
             "jdk.tls.",
             "java.security.properties",

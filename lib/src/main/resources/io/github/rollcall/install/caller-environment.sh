@@ -31,6 +31,8 @@ read_own_options() {
   # A file that was saved with Windows line endings leaves a carriage return at the end of the value.
   rollcall_options=${rollcall_options%[[:space:]]}
   case $rollcall_options in
-    *-XX:+Use*GC*) rollcall_options="-XX:-UseSerialGC $rollcall_options" ;;
+    *-XX:+UseG1GC* | *-XX:+UseParallelGC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*)
+      rollcall_options="-XX:-UseSerialGC $rollcall_options"
+      ;;
   esac
 }

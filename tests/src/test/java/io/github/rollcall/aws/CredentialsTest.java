@@ -225,4 +225,14 @@ class CredentialsTest extends AwsScene {
                 home.resolve(".aws/credentials"), "[one]\n" + keys("AKIANEW").replace('|', '\n'));
         assertThat(scope.env("AWS_PROFILE", "one").run().out()).isNotIn(scopes);
     }
+
+    @Test
+    void theEndpointOptionDoesNotRedirectSts() throws IOException {
+        write(".aws/config", "[default]|" + FROM_INSTANCE);
+
+        Run run = probe("--endpoint-url", "http://127.0.0.1:9", "--aws-retries", "0")
+                .run();
+
+        assertThat(callers()).as("%s", run).containsExactly("AssumeRole " + INSTANCE_KEY);
+    }
 }

@@ -85,6 +85,18 @@ class PingTest extends JobScene {
     }
 
     @Test
+    void aMalformedVariableDoesNotStopTheJob() {
+        var run = job("--output", "exit 7")
+                .env("CLUSTERCRON_PING_URL", "localhost/" + SECRET)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(7);
+        assertThat(run.err())
+                .contains("CLUSTERCRON_PING_URL", "no ping is sent")
+                .doesNotContain(SECRET);
+    }
+
+    @Test
     void aNodeThatDoesNotRunTheJobSendsNothing() {
         job("--job a --slot 1d", "true").run();
         control("pause", "b");

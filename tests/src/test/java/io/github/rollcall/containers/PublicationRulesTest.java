@@ -319,4 +319,24 @@ class PublicationRulesTest {
         assertThat(claims.sharedKeys(List.of(blue))).isEmpty();
         assertThat(claims.sharedKeys(List.of(blue, green))).containsOnlyKeys(key);
     }
+
+    @Test
+    void aContainerThatRecoversDoesNotUndoASwitch() {
+        Publication blue = new Container("a")
+                .port(80, "", 1)
+                .label("rollcall.announce", SINGLE)
+                .with("--announce");
+        Publication green = new Container("b")
+                .port(80, "", 2)
+                .label("rollcall.announce", SINGLE)
+                .with("--announce");
+        Claims claims = new Claims();
+        claims.update(List.of(blue));
+        claims.update(List.of(blue.withheld("unhealthy"), green));
+
+        claims.update(List.of(blue, green));
+
+        assertThat(claims.ownKeys(blue)).isEmpty();
+        assertThat(claims.ownKeys(green)).hasSize(1);
+    }
 }

@@ -42,6 +42,15 @@ class RestoreRulesTest extends ClusterScene {
     }
 
     @Test
+    void aBackupThatIsDatedInTheFutureIsNotTheLatest() {
+        Instant future = Instant.now().plusSeconds(86_400);
+        stored.add(0, new Backup("etcd/future.db", future, 7, 1, "3.5.16", "0000000000000003", 20_512));
+        group(A);
+
+        assertThat(chooser().fresh(view(A))).isInstanceOf(Origin.Blocked.class).asString().contains("dated in the future");
+    }
+
+    @Test
     void anotherBackupOrBumpOrAnEmptyClusterIsAnObjection() {
         for (String token : List.of(token(OLD, BUMP), token(NEW, 0), TOKEN)) {
             clear();

@@ -26,12 +26,16 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
     }
 
     private InProcess.Run replaceOneOfAThousand(String... options) {
+        return replace(1, options);
+    }
+
+    private InProcess.Run replace(int count, String... options) {
         for (String operation : List.of(
                 "DescribeLoadBalancers", "RegisterInstancesWithLoadBalancer", "DeregisterInstancesFromLoadBalancer")) {
             aws.route(operation, elb.url());
         }
         elb.make(List.of("web"), Set.copyOf(instances(0, 1_000)));
-        put(WEB, instances(1, 1_001));
+        put(WEB, instances(count, 1_000 + count));
         return lbmanager("--once").args(options).run();
     }
 
@@ -62,5 +66,18 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
         assertThat(run.err()).contains("the load balancer is probably full").contains("--min-members");
         assertThat(elb.has("web", "i-00000000")).isTrue();
+    }
+
+    @Test
+    void replacingEveryMemberNeverEmptiesTheLoadBalancer() {
+        elb.quota(1_000);
+
+        InProcess.Run run = replace(1_000);
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err().lines().filter(line -> line.contains(": changed ")))
+                .filteredOn(line -> line.contains("deregistered="))
+                .hasSizeGreaterThan(1);
+        assertThat(instances(1_000, 2_000)).allMatch(id -> elb.has("web", id));
     }
 }

@@ -55,7 +55,7 @@ class CallerEnvironmentTest {
     }
 
     @Test
-    void onlyTlsAndProxyPropertiesAreTaken() {
+    void onlyTlsProxyAndAwsPropertiesAreTaken() {
         environment.put(
                 "ROLLCALL_CALLER_JAVA_TOOL_OPTIONS",
                 " -XX:+UseG1GC -Daws.region=x\t-Djavax.net.ssl.trustStore='/a b/it\"s' -Dhttps.proxyHost=first");
@@ -63,6 +63,13 @@ class CallerEnvironmentTest {
 
         assertThat(CallerEnvironment.networkProperties(environment))
                 .isEqualTo(Map.of(
-                        "javax.net.ssl.trustStore", "/a b/it\"s", "https.proxyHost", "last", "http.nonProxyHosts", ""));
+                        "javax.net.ssl.trustStore",
+                        "/a b/it\"s",
+                        "aws.region",
+                        "x",
+                        "https.proxyHost",
+                        "last",
+                        "http.nonProxyHosts",
+                        ""));
     }
 }

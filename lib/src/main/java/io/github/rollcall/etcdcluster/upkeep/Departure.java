@@ -20,6 +20,9 @@ final class Departure {
     /** In a group that is scaled to zero, this is how long members may take to leave one after another. */
     private static final Duration ORDERLY_SHUTDOWN = Duration.ofMinutes(1);
 
+    /** The final backup is given up after etcd has failed to respond this many times. */
+    private static final int CHECKS_UNTIL_DOWN = 5;
+
     /** The result of an attempt to leave. */
     enum Attempt {
         /** The member has left, or there is no member on this instance. */
@@ -59,6 +62,7 @@ final class Departure {
     private final Log log = Log.of("leave");
     private boolean isBackedUp;
     private boolean isAnnounced;
+    private int failedChecks;
 
     Departure(Actions actions, Duration timeout, InstantSource clock) {
         this.actions = actions;
@@ -85,7 +89,10 @@ final class Departure {
         boolean isWaitingPointless = (attempt == Attempt.LAST_MEMBER || !now.isBefore(start.plus(ORDERLY_SHUTDOWN)))
                 && actions.isScaledToZero();
         if (isTimedOut || isUrgent || isWaitingPointless) {
-            return finish(actions.backUp(), now);
+            Saved saved = actions.backUp();
+            // One failed request does not prove that etcd is down, and this backup is the last chance to save the data.
+            boolean isInDoubt = saved == Saved.ETCD_DOWN && ++failedChecks < CHECKS_UNTIL_DOWN;
+            return (!isInDoubt || isTimedOut) && finish(saved, now);
         }
         if (attempt == Attempt.LAST_MEMBER && !isAnnounced) {
             isAnnounced = true;

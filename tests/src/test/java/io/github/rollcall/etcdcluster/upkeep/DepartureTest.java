@@ -60,7 +60,19 @@ class DepartureTest implements Departure.Actions {
         attempt = Attempt.FAILED;
         saved = Saved.ETCD_DOWN;
         assertThat(isReleasedAt(59)).isFalse();
-        assertThat(isReleasedAt(60)).isTrue();
+        for (int second = 60; second < 68; second += 2) {
+            assertThat(isReleasedAt(second)).isFalse();
+        }
+        assertThat(isReleasedAt(68)).isTrue();
+    }
+
+    @Test
+    void oneFailedCheckDoesNotSkipTheFinalBackup() {
+        isScaledToZero = true;
+        saved = Saved.ETCD_DOWN;
+        assertThat(isReleasedAt(0)).isFalse();
+        saved = Saved.DONE;
+        assertThat(isReleasedAt(2)).isTrue();
     }
 
     @Test
