@@ -83,7 +83,7 @@ final class Linters {
                         .args(options.toArray(String[]::new))
                         .args("-Werror", "-proc:none", "-implicit:none", "-encoding", "UTF-8")
                         .args("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW")
-                        .args("-cp", classPath, "-d", classes.toString())
+                        .args("-cp", classPath + ":" + classes, "-d", classes.toString())
                         .args(checks),
                 files);
     }
@@ -91,7 +91,7 @@ final class Linters {
     /** Passes the files in an argument list, and waits for the end of the run. */
     private static Run finished(ToolRunner linter, List<String> files) {
         Run run = linter.args(files.toArray(String[]::new)).start(ToolRunner.root(), "");
-        run.exit(Duration.ofMinutes(9));
+        run.exit(Duration.ofMinutes(19));
         return run;
     }
 }

@@ -3,6 +3,7 @@ package io.github.rollcall.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +25,11 @@ class NewCodeTest {
 
     @Test
     void newSourcePassesErrorProneNullAwayAndXlint() throws IOException {
+        // The demo's new files use its exempt files, which are not on the tests' class path.
+        try (Stream<Path> demo = Files.list(ToolRunner.root().resolve("examples/demo"))) {
+            InProcess.compile(demo.toList(), folder);
+        }
+
         assertClean(Linters.source(CodeFiles.newSource(), folder));
     }
 

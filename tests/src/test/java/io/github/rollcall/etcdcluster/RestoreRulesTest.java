@@ -47,7 +47,10 @@ class RestoreRulesTest extends ClusterScene {
         stored.add(0, new Backup("etcd/future.db", future, 7, 1, "3.5.16", "0000000000000003", 20_512));
         group(A);
 
-        assertThat(chooser().fresh(view(A))).isInstanceOf(Origin.Blocked.class).asString().contains("dated in the future");
+        assertThat(chooser().fresh(view(A)))
+                .isInstanceOf(Origin.Blocked.class)
+                .asString()
+                .contains("dated in the future");
     }
 
     @Test

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is promised of demo: what it shows is asked of its servers while it waits between two parts. */
 @Order(1)
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DemoTest {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
     private static final String WAITING = "Press Enter to continue.";

@@ -130,7 +130,7 @@ class LbManagerHaTest extends LbManagerScene {
         try (AwsProxy cutOff = AwsProxy.before(moto)) {
             cutOff.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
             InProcess.Run first = closedAfterwards(InProcess.script("LbManager")
-                            .args("--ha", "--ttl", "2s", "--resync", "500ms", "--aws-retries", "0")
+                            .args("--ha", "--ttl", "30s", "--resync", "500ms", "--aws-retries", "0")
                             .args("--endpoint-url", cutOff.url().toString())
                             .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                             .start())

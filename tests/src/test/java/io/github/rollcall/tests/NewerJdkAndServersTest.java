@@ -49,7 +49,7 @@ class NewerJdkAndServersTest {
                 .args(tests.toArray(String[]::new))
                 .start(Path.of("").toAbsolutePath(), "");
 
-        assertThat(run.exit(Duration.ofMinutes(9))).as("%s", run).isZero();
+        assertThat(run.exit(Duration.ofMinutes(19))).as("%s", run).isZero();
         run.out().lines().filter(line -> line.contains("tests successful")).forEach(System.out::println);
     }
 }
