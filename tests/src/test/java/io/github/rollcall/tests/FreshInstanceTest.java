@@ -184,7 +184,8 @@ class FreshInstanceTest extends ElbPresenceScene {
         assertThat(machine.run("sh", "-c", "command -v java").exit()).isNotZero();
         Map.of(
                         "etcd-in-group", "etcd me in /var/lib/etcd, no proxy for \\*\n",
-                        "etcd-presence", "etcd-presence --all --prefix .* on http://etcd\\.example\\.com:2379\n",
+                        "etcd-presence",
+                                "etcd-presence --leave-on spot,scale-in --all --prefix .* on http://etcd\\.example\\.com:2379\n",
                         "lbmanager",
                                 "lbmanager --ha --http 127.0.0.1:9102 --switch-timeout 10m on http://etcd\\.example\\.com:2379\na key\n")
                 .forEach((unit, line) -> await(unit + " in " + output)
