@@ -72,11 +72,11 @@ class CommandLineTest {
             lbmanager --policy mirror                           | --policy: expected sync, upsert-only or owned
             lbmanager --max-removals some                       | --max-removals is 'some': expected N or P%
             lbmanager --config-path lbManager                   | --config-path is 'lbManager': expected one such as /lbManager
-            lbmanager --resync 0                                | --resync is 0: expected more
-            lbmanager --switch-timeout 0s                       | --switch-timeout is 0: expected more
+            lbmanager --resync 0                                | --resync is 0: expected a positive duration
+            lbmanager --switch-timeout 0s                       | --switch-timeout is 0: expected a positive duration
             lbmanager --ttl 1s                                  | --ttl is 1s: expected at least 2s
-            lbmanager --concurrency 0                           | --concurrency is 0: expected more
-            lbmanager --aws-rate 0                              | --aws-rate is 0.0: expected more
+            lbmanager --concurrency 0                           | --concurrency is 0: expected at least 1
+            lbmanager --aws-rate 0                              | --aws-rate is 0.0: expected a number greater than 0
             lbmanager --min-members -1                          | --min-members is -1: expected 0 or more
             lbmanager plan --json                               | Unknown option: '--json'
             lbmanager --wait                                    | Unknown option: '--wait'

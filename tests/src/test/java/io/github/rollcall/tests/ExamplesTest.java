@@ -105,6 +105,8 @@ class ExamplesTest extends ElbPresenceScene {
                 .matcher(Files.readString(unit)
                         .replaceAll("(?m)^#.*", "")
                         .replace("$PRESENCE", "--all --host-ip 10.0.1.7")
+                        .replace("${LINGER}", "15s")
+                        .replace(" $OPTIONS", "")
                         .replace("${KEY}", "elb/us-east-1/web/multiple"));
 
         assertThat(line.find()).isTrue();
