@@ -9,7 +9,7 @@
 // TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
 // Allowing native access avoids warnings on JDK 24 and later.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn24m
-// -XX:MaxRAMPercentage=60
+//RUNTIME_OPTIONS -XX:MaxRAMPercentage=60
 //RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
