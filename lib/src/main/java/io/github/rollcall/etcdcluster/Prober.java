@@ -55,7 +55,12 @@ final class Prober implements AutoCloseable {
     /** Where an etcd may be: the first three of a {@link ProbeResult}. */
     record Place(String who, String clientUrl, String peerUrl) {}
 
-    /** @param tls for peer ports @param timeout for connecting, and for each part of an answer */
+    /**
+     * Creates a prober.
+     *
+     * @param tls the TLS settings for peer ports
+     * @param timeout the limit for connecting, and for each part of a response
+     */
     Prober(EtcdOptions etcd, PeerTls tls, Duration timeout) {
         this.etcd = etcd;
         this.tls = tls;
