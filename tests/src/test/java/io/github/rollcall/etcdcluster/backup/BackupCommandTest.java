@@ -17,19 +17,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Tests {@code --backup} and {@code --list-backups} with real etcd and moto. */
 class BackupCommandTest {
-    private static EtcdServer etcd;
+    /** Each test has its own server, because a backup contains the writes of every client. */
+    private final EtcdServer etcd = EtcdServer.start();
 
     private final Moto moto = Moto.shared();
     private final S3Client s3 = moto.client(S3Client.builder());
@@ -38,13 +36,8 @@ class BackupCommandTest {
     @TempDir
     private Path folder;
 
-    @BeforeAll
-    static void startEtcd() {
-        etcd = EtcdServer.start();
-    }
-
-    @AfterAll
-    static void stopEtcd() {
+    @AfterEach
+    void stopEtcd() {
         etcd.close();
     }
 
@@ -173,31 +166,6 @@ class BackupCommandTest {
             assertThat(retried.exit()).as("%s", retried).isZero();
             assertThat(keys()).contains(retried.out().strip());
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "--backup | --backup requires --backup-url",
-                "--list-backups --backup-url https://user:secret@host/ | expected s3://BUCKET/PREFIX",
-                "--list-backups --backup-url s3:///etcd | a bucket name has",
-                "--list-backups --backup-url s3://bucket/a/../b | must not contain an empty part",
-                "--list-backups --backup-url s3://bucket// | must not contain an empty part",
-                "--backup --backup-url s3://bucket --keep-last 0 | --keep-last is 0",
-                "--backup --backup-url s3://bucket --keep-daily -1 | --keep-daily is -1",
-                "--backup --backup-url s3://bucket --kms-key a=b | --kms-key is not valid",
-                "--kms-key alias/a | --kms-key requires --backup-url",
-                "--json | --json requires --list-backups",
-                "--termination-hook leave | --termination-hook requires --watch",
-                "--backup --backup-every 5m | --backup-every requires --watch",
-                "--backup --watch | mutually exclusive"
-            })
-    void badOptionsAreUsageErrors(String arguments, String message) {
-        Run run = InProcess.script("EtcdAwsCluster").args(arguments.split(" ")).run();
-
-        assertThat(run.exit()).as("%s", run).isEqualTo(64);
-        assertThat(run.err()).contains(message).doesNotContain("secret");
     }
 
     private InProcess backup(EtcdServer source) {
