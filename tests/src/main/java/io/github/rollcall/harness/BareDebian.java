@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A Debian as it is after installation, with its own systemd and cloud-init and nothing of ours: a copy of the folder that
@@ -171,9 +172,15 @@ public final class BareDebian implements AutoCloseable {
         write("/var/lib/cloud/seed/nocloud/meta-data", "instance-id: " + INSTANCE + "\n");
         write("/var/lib/cloud/seed/nocloud/user-data", userData);
         boot();
-        Awaitility.await("cloud-init")
-                .atMost(ToolRunner.LONG_PATIENCE)
-                .until(() -> Files.exists(file("/var/lib/cloud/instances/" + INSTANCE + "/boot-finished")));
+        try {
+            Awaitility.await("cloud-init")
+                    .atMost(ToolRunner.LONG_PATIENCE)
+                    .until(() -> Files.exists(file("/var/lib/cloud/instances/" + INSTANCE + "/boot-finished")));
+        } catch (ConditionTimeoutException e) {
+            ToolRunner.Run state =
+                    run("sh", "-c", "cat /var/log/cloud-init-output.log; systemctl list-jobs; systemctl status");
+            throw new IllegalStateException("cloud-init did not finish:\n" + state.out(), e);
+        }
         return Files.readString(file("/var/log/cloud-init-output.log"));
     }
 

@@ -34,8 +34,11 @@ public final class ToolRunner {
     /** How many test methods may go through JBang: it costs seconds, one at a time, and what is not about it does without. */
     private static final int MOST_THROUGH_JBANG = Integer.getInteger("rollcall.jbang.most", Integer.MAX_VALUE);
 
-    /** For what is done once, and for what goes one at a time, on a busy machine. */
-    public static final Duration LONG_PATIENCE = ToolRun.PATIENCE.multipliedBy(4);
+    /**
+     * The time after which a build, an installation or a boot counts as hung. Such a step needs up to two minutes of CPU time, and
+     * it can get as little as a tenth of one core while twelve tests run on two cores.
+     */
+    public static final Duration LONG_PATIENCE = Duration.ofMinutes(20);
 
     /** The newest of this machine, where tests/run has found one: what commands are installed for, and bundles made by. */
     public static final Path NEWEST_JDK =

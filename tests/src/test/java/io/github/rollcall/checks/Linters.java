@@ -8,7 +8,6 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -91,7 +90,7 @@ final class Linters {
     /** Passes the files in an argument list, and waits for the end of the run. */
     private static Run finished(ToolRunner linter, List<String> files) {
         Run run = linter.args(files.toArray(String[]::new)).start(ToolRunner.root(), "");
-        run.exit(Duration.ofMinutes(19));
+        run.exit(ToolRunner.LONG_PATIENCE);
         return run;
     }
 }

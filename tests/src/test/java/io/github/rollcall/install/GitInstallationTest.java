@@ -35,9 +35,7 @@ class GitInstallationTest extends GitScene {
                 .env("JBANG_REPO", repository.toString())
                 .start();
 
-        assertThat(run.exit(ToolRunner.LONG_PATIENCE.multipliedBy(2)))
-                .as("%s", run)
-                .isZero();
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
         assertThat(tmp).isEmptyDirectory();
         sh(folder, "rm -rf fork home repository");
         assertThat(sh(folder, "bin/clustercron --version")).startsWith("clustercron " + ToolRunner.version());

@@ -20,21 +20,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is promised of demo: what it shows is asked of its servers while it waits between two parts. */
 @Order(1)
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DemoTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration PATIENCE = ToolRunner.LONG_PATIENCE;
     private static final String WAITING = "Press Enter to continue.";
 
     private Run demo;

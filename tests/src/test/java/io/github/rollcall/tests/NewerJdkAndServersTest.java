@@ -8,7 +8,6 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -49,7 +48,7 @@ class NewerJdkAndServersTest {
                 .args(tests.toArray(String[]::new))
                 .start(Path.of("").toAbsolutePath(), "");
 
-        assertThat(run.exit(Duration.ofMinutes(19))).as("%s", run).isZero();
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
         run.out().lines().filter(line -> line.contains("tests successful")).forEach(System.out::println);
     }
 }
