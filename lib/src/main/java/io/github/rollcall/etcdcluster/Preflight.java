@@ -106,6 +106,10 @@ final class Preflight {
                     + " the whole cluster read-only. Raise the quota on this node");
         }
         if (quota == 0 && DEFAULT_QUOTA < size) {
+            if (!variables.getOrDefault(QUOTA, "").isEmpty()) {
+                throw refusal(QUOTA + " is 0, which means 2 GiB, but " + data + " has " + size + " bytes; this member"
+                        + " would make the whole cluster read-only. Raise the quota on this node");
+            }
             // etcd may get its quota from a flag or a configuration file, which this tool cannot see.
             log.warn(
                     "check etcd's quota",

@@ -108,6 +108,15 @@ class PreflightTest extends ClusterScene {
         assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("exceeds etcd's default quota");
     }
 
+    @Test
+    void aQuotaOfZeroIsEtcdsDefault() {
+        servingAt(B, 2);
+        databaseSize = 3L << 30;
+        variables.put("ETCD_QUOTA_BACKEND_BYTES", "0");
+
+        refused(Verdict.JOIN, "ETCD_QUOTA_BACKEND_BYTES is 0, which means 2 GiB");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "3.4.23,       , 3.4.23, etcdctl, 0",
