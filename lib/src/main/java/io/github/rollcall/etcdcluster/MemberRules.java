@@ -33,6 +33,16 @@ final class MemberRules {
         });
     }
 
+    /** Like {@link #leave}, but waits if this node is a voting member of a quorum. */
+    static Decision leaveUnlessServing(ClusterView view) {
+        Decision decision = leave(view);
+        if (decision instanceof Decision.Leave leave
+                && view.found(ProbeResult.Kind.SERVING).stream().anyMatch(probe -> probe.isOf(leave.member()))) {
+            return new Wait("cannot leave yet: the member is serving again, so it has to wait for its turn");
+        }
+        return decision;
+    }
+
     /** Promotes a learner only if its vote will be available. etcd itself checks that the learner is in sync. */
     static Decision promote(ClusterView view) {
         return withQuorum(view, cluster -> {

@@ -129,9 +129,24 @@ public final class MemberUpkeep implements AutoCloseable {
      * @throws RollcallException a transient failure if the cluster has no quorum, or would have none without this node
      */
     public Departure leave() {
+        return leaveAs(MemberRules::leave);
+    }
+
+    /**
+     * Removes this node's member, provided that it is not a voting member of a quorum. The other members do not count on such a
+     * member, so it can leave without waiting for its turn.
+     *
+     * @return what was done
+     * @throws RollcallException a transient failure if the member is part of a quorum, or if the cluster has no quorum
+     */
+    public Departure leaveUnlessServing() {
+        return leaveAs(MemberRules::leaveUnlessServing);
+    }
+
+    private Departure leaveAs(Function<ClusterView, Decision> rule) {
         return observing(Purpose.OWN_MEMBER, observer -> {
             ClusterView view = observer.observe();
-            Decision decision = MemberRules.leave(view);
+            Decision decision = rule.apply(view);
             if (decision instanceof Decision.Leave leave) {
                 changes.leave(view, leave);
                 return Departure.LEFT;

@@ -51,6 +51,26 @@ class MemberUpkeepTest extends ClusterScene {
     }
 
     @Test
+    void onlyAMemberThatDoesNotServeLeavesOutOfTurn() {
+        try (EtcdLab lab = EtcdLab.cluster(3);
+                MemberUpkeep upkeep = upkeep(lab, lab.nodes().get(0))) {
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(upkeep.servingEndpoints()).hasSize(3));
+            assertThatThrownBy(upkeep::leaveUnlessServing).hasMessageContaining("has to wait for its turn");
+            assertThat(lab.members()).hasSize(3);
+
+            lab.nodes().get(0).kill();
+            lab.awaitQuorum();
+
+            // etcd rejects membership changes for five seconds after a start.
+            Awaitility.await()
+                    .ignoreExceptions()
+                    .until(upkeep::leaveUnlessServing, result -> result != Departure.LAST_MEMBER);
+            assertThat(lab.members()).hasSize(2);
+        }
+    }
+
+    @Test
     void theLastMemberStays() {
         try (EtcdLab lab = EtcdLab.cluster(1);
                 MemberUpkeep member = upkeep(lab, lab.nodes().get(0));

@@ -69,7 +69,7 @@ final class MemberCare implements Departure.Actions {
             return Attempt.QUEUED;
         }
         try {
-            return switch (members.leave()) {
+            return switch (health instanceof Serving ? members.leave() : members.leaveUnlessServing()) {
                 case LEFT -> {
                     history.add("local member", "left the cluster", "done");
                     yield Attempt.LEFT;
