@@ -79,16 +79,17 @@ final class OriginChooser {
             return backups.find(named.key()).map(this::restoring).orElseGet(() -> missing(backups, named));
         }
         List<Backup> all = backups.list();
-        if (all.isEmpty()) {
+        Optional<Backup> newest = Backup.latest(all);
+        if (newest.isEmpty()) {
             return new Origin.Empty();
         }
         if (choice instanceof RestoreChoice.Latest) {
-            return restoredByStartedFounders(all, view).orElseGet(() -> latest(all.get(0)));
+            return restoredByStartedFounders(all, view).orElseGet(() -> latest(newest.get()));
         }
         return new Origin.Blocked(
                 "needs --restore",
                 new Decision.Refuse("no instance has data, but " + backups.url() + " has backups; the newest is "
-                        + all.get(0).describe() + ". On every node, use either --restore latest (or --restore KEY)"
+                        + newest.get().describe() + ". On every node, use either --restore latest (or --restore KEY)"
                         + " to restore a backup, or --restore never to found an empty cluster"));
     }
 

@@ -54,6 +54,24 @@ class RestoreRulesTest extends ClusterScene {
     }
 
     @Test
+    void ofSimultaneousBackupsTheHighestRevisionIsTheLatest() {
+        Backup behind = new Backup("etcd/b_noquorum.db", Instant.ofEpochSecond(1000), 7, 90, "3.5.16", "04", 20_512);
+        Backup foreign = new Backup("etcd/foreign.db", Instant.ofEpochSecond(999), 8, 500, "3.5.16", "05", 20_512);
+        Backup ahead = new Backup("etcd/a_noquorum.db", Instant.ofEpochSecond(998), 7, 100, "3.5.16", "06", 20_512);
+        Backup beforeReset = new Backup("etcd/reset.db", Instant.ofEpochSecond(600), 7, 900, "3.5.16", "07", 20_512);
+        stored.addAll(0, List.of(behind, foreign, ahead, beforeReset));
+        group(A);
+
+        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(ahead, BUMP));
+
+        // A cluster that is created again at the same addresses has the same ID, and starts at a low revision.
+        Backup confirmed = new Backup("etcd/confirmed.db", Instant.ofEpochSecond(1001), 7, 2, "3.5.16", "08", 20_512);
+        stored.add(0, confirmed);
+
+        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(confirmed, BUMP));
+    }
+
+    @Test
     void anotherBackupOrBumpOrAnEmptyClusterIsAnObjection() {
         for (String token : List.of(token(OLD, BUMP), token(NEW, 0), TOKEN)) {
             clear();

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.backup;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -7,6 +8,7 @@ import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -36,12 +38,36 @@ public record Backup(
 
     static final int DIGEST_DIGITS = 16;
 
+    /** Marks the name of a backup from a member that had no quorum. */
+    private static final String NO_QUORUM = "_noquorum";
+
+    /** Within this time, the order of two backups can be the result of a slow upload or of clocks that differ. */
+    private static final Duration SIMULTANEOUS = Duration.ofMinutes(5);
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC)
             .withResolverStyle(ResolverStyle.STRICT);
     private static final String VERSION = "[0-9A-Za-z.-]{1,40}";
-    private static final Pattern NAME = Pattern.compile(
-            "(\\d{8}T\\d{6}\\.\\d{3}Z)_([0-9a-f]{1,16})_r(\\d{1,18})_v(" + VERSION + ")_([0-9a-f]{16})\\.db");
+    private static final Pattern NAME = Pattern.compile("(\\d{8}T\\d{6}\\.\\d{3}Z)_([0-9a-f]{1,16})_r(\\d{1,18})_v("
+            + VERSION + ")_([0-9a-f]{16})(?:" + NO_QUORUM + ")?\\.db");
+
+    /**
+     * Returns the backup with the most recent data, or empty if there are no backups. This is normally the newest backup. However,
+     * members without a quorum take their final backups at the same time, and a member that is behind can be the last to start.
+     * Such a backup gives way to one with a higher revision that the same cluster took shortly before.
+     */
+    public static Optional<Backup> latest(List<Backup> backups) {
+        return backups.stream()
+                .min(NEWEST_FIRST)
+                .map(newest -> newest.key.endsWith(NO_QUORUM + ".db") ? newest.mostAdvancedOf(backups) : newest);
+    }
+
+    private Backup mostAdvancedOf(List<Backup> backups) {
+        return backups.stream()
+                .filter(other -> other.clusterId == clusterId && !other.time.isBefore(time.minus(SIMULTANEOUS)))
+                .min(Comparator.comparingLong(Backup::revision).reversed().thenComparing(NEWEST_FIRST))
+                .orElse(this);
+    }
 
     /** Returns the last part of the key, without the prefix. */
     public String name() {
@@ -66,8 +92,15 @@ public record Backup(
         String reported = origin.etcdVersion().replace('+', '-');
         String version = reported.matches(VERSION) ? reported : "unknown";
         String digest = snapshot.digest().substring(0, DIGEST_DIGITS);
-        String name = "%s_%s_r%s_v%s_%s.db"
-                .formatted(TIME.format(time), Long.toHexString(origin.clusterId()), origin.revision(), version, digest);
+        String mark = origin.quorum() == Snapshot.Quorum.CONFIRMED ? "" : NO_QUORUM;
+        String name = "%s_%s_r%s_v%s_%s%s.db"
+                .formatted(
+                        TIME.format(time),
+                        Long.toHexString(origin.clusterId()),
+                        origin.revision(),
+                        version,
+                        digest,
+                        mark);
         return new Backup(prefix + name, time, origin.clusterId(), origin.revision(), version, digest, snapshot.size());
     }
 

@@ -49,9 +49,9 @@ public final class BackupService {
     public Optional<Backup> rescue(URI member) {
         List<Backup> stored = store.list();
         return snapshots
-                .takeIf(member, report -> stored.stream()
-                        .filter(backup -> backup.clusterId() == report.clusterId())
-                        .findFirst()
+                .takeIf(member, report -> Backup.latest(stored.stream()
+                                .filter(backup -> backup.clusterId() == report.clusterId())
+                                .toList())
                         .map(newest -> report.revision() > newest.revision())
                         .orElse(true))
                 .map(this::upload);

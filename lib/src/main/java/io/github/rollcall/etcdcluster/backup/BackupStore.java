@@ -17,11 +17,6 @@ public interface BackupStore {
     /** Returns all backups, newest first. Other objects are ignored. */
     List<Backup> list();
 
-    /** Returns the newest backup, or empty if the store has confirmed that it has none. */
-    default Optional<Backup> newest() {
-        return list().stream().findFirst();
-    }
-
     /**
      * Looks up a backup.
      *

@@ -20,7 +20,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Snapshot implements AutoCloseable {
     /** Describes where and when a snapshot was taken. The fields have the same meaning as in {@link Backup}. */
-    record Origin(Instant time, long clusterId, long revision, String etcdVersion) {}
+    record Origin(Instant time, long clusterId, long revision, String etcdVersion, Quorum quorum) {}
+
+    /** States whether a quorum confirmed that the member was up to date. */
+    enum Quorum {
+        CONFIRMED,
+        UNCONFIRMED
+    }
 
     /** Writes the bytes of a snapshot. */
     interface Source {

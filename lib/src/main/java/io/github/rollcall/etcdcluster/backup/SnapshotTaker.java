@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.backup.Snapshot.Quorum;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -37,18 +38,20 @@ final class SnapshotTaker {
 
     /** Takes the snapshot from the first of the members that can provide one. */
     Snapshot take(List<URI> members) {
-        return fromFirst(members, member -> receive(member, member.report(), member.confirmedRevision()));
+        return fromFirst(
+                members, member -> receive(member, member.report(), member.confirmedRevision(), Quorum.CONFIRMED));
     }
 
     /** Takes a snapshot without checking for a quorum, provided that the member's state passes the test. */
     Optional<Snapshot> takeIf(URI url, Predicate<EtcdMaintenance.Report> isWanted) {
         return fromFirst(List.of(url), member -> Optional.of(member.report())
                 .filter(isWanted)
-                .map(report -> receive(member, report, report.revision())));
+                .map(report -> receive(member, report, report.revision(), Quorum.UNCONFIRMED)));
     }
 
-    private Snapshot receive(EtcdMaintenance member, EtcdMaintenance.Report report, long revision) {
-        Snapshot.Origin origin = new Snapshot.Origin(Instant.now(), report.clusterId(), revision, report.version());
+    private Snapshot receive(EtcdMaintenance member, EtcdMaintenance.Report report, long revision, Quorum quorum) {
+        Snapshot.Origin origin =
+                new Snapshot.Origin(Instant.now(), report.clusterId(), revision, report.version(), quorum);
         try {
             checkSpace(report.size());
             return Snapshot.receive(origin, directory, member::snapshot);

@@ -197,7 +197,7 @@ class S3BackupStoreTest {
     }
 
     private Backup upload(BackupStore to, byte[] bytes) throws IOException {
-        Snapshot.Origin origin = new Snapshot.Origin(NOON, -2, 7, "3.6.0-rc.1");
+        Snapshot.Origin origin = new Snapshot.Origin(NOON, -2, 7, "3.6.0-rc.1", Snapshot.Quorum.CONFIRMED);
         try (Snapshot snapshot = Snapshot.receive(origin, folder, out -> {
             // Uneven writes split the digest between two calls.
             for (int from = 0; from < bytes.length; from += 4099) {

@@ -146,6 +146,7 @@ class WatchTest {
 
         survivor.run.says("releasing the instance without removing its member");
         assertThat(newestBackup()).contains("only-on-the-survivor");
+        assertThat(keys()).anyMatch(key -> key.endsWith("_noquorum.db"));
     }
 
     @Test
