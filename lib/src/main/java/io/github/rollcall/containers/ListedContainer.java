@@ -2,6 +2,7 @@ package io.github.rollcall.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.rollcall.tool.IpAddress;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +20,15 @@ import org.jspecify.annotations.NullMarked;
  * @param labels the labels that etcd-presence reads, sorted by name
  * @param exposed the ports that the container exposes. Docker lists none for a container on the host's network.
  * @param networks the container's addresses by network name, with the IPv4 address first
+ * @param created when the container was created
  */
 @NullMarked
 record ListedContainer(
         PublishedPorts published,
         Map<String, String> labels,
         Set<ContainerPort> exposed,
-        Map<String, List<String>> networks) {
+        Map<String, List<String>> networks,
+        Instant created) {
     static final String OWN_PREFIX = "rollcall.";
     static final String REGISTRATOR_PREFIX = "SERVICE_";
     static final String COMPOSE_SERVICE = "com.docker.compose.service";
@@ -56,7 +59,9 @@ record ListedContainer(
         if (listed.path("HostConfig").path("NetworkMode").asText("").equals(HOST_NETWORK)) {
             networks.put(HOST_NETWORK, List.of());
         }
-        return new ListedContainer(PublishedPorts.of(listed), labels, exposed, networks);
+        Instant created = Instant.EPOCH.plusSeconds(
+                Math.max(0, Math.min(listed.path("Created").asLong(), Instant.MAX.getEpochSecond())));
+        return new ListedContainer(PublishedPorts.of(listed), labels, exposed, networks, created);
     }
 
     private static List<String> addresses(JsonNode network) {
@@ -69,6 +74,6 @@ record ListedContainer(
     }
 
     ListedContainer with(PublishedPorts corrected) {
-        return new ListedContainer(corrected, labels, exposed, networks);
+        return new ListedContainer(corrected, labels, exposed, networks, created);
     }
 }

@@ -29,8 +29,12 @@ record Publication(
         return obstacle.isEmpty();
     }
 
+    /** Returns the time of the last start. If Docker has not returned the details, the time of creation is the best estimate. */
     Instant startedAt() {
-        return container.details().map(ContainerDetails::startedAt).orElse(Instant.EPOCH);
+        return container
+                .details()
+                .map(ContainerDetails::startedAt)
+                .orElse(container.listed().created());
     }
 
     /** Returns the same publication, withheld for this reason. */

@@ -301,6 +301,25 @@ class PublicationRulesTest {
     }
 
     @Test
+    void aRivalThatCannotBeInspectedCountsFromItsCreation() {
+        Container created = new Container("a").port(80, "", 1).label("rollcall.announce", SINGLE);
+        Publication newer = new PublicationRules(ContainerWatcherTest.options("--all"), discovery("--announce"), HOST)
+                .of(new RunningContainer(
+                        ListedContainer.of(created.listed.put("Created", 20)), "172.17.0.1", Optional.empty()));
+        Publication older = new Container("b")
+                .port(80, "", 2)
+                .label("rollcall.announce", SINGLE)
+                .startedAt(10)
+                .with("--announce");
+        Claims claims = new Claims();
+
+        claims.update(List.of(newer, older));
+
+        assertThat(claims.ownKeys(newer)).containsOnlyKeys("/lbManager/" + SINGLE + "/i-1:1");
+        assertThat(claims.ownKeys(older)).isEmpty();
+    }
+
+    @Test
     void aDeletionDoesNotSupersedeALaterClaim() {
         String key = "/lbManager/elb/us-east-1/web/single/i-1";
         Publication blue = new Container("a")
