@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.StandInAutoScaling;
@@ -180,6 +181,18 @@ class ElbPresenceHooksTest extends InstanceScene {
         group.terminate();
         assertThat(withHooks("--deregister-only").run().exit()).isZero();
         assertThat(group.state()).isEqualTo("Terminating:Proceed");
+    }
+
+    @Test
+    void anUnknownLifecycleStateIsNotReportedAsSuccess() {
+        group.terminate();
+        metadata.failing(MetadataServer.TARGET_STATE, Integer.MAX_VALUE);
+
+        var run = withHooks("--deregister-only").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(run.err()).contains("the lifecycle state is unknown");
+        assertThat(group.completions()).isEmpty();
     }
 
     @Test
