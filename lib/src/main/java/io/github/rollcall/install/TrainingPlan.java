@@ -28,18 +28,32 @@ record TrainingPlan(List<String> usual, List<String> seldom) {
             "/lbManager/alb/us-east-1/api/multiple/i-0a0a0a0a0a0a0a0a0",
             "/lbManager/alb/us-east-1/api/multiple/i-0b0b0b0b0b0b0b0b0");
 
+    /**
+     * One line of each plan takes its keys and its endpoint from the environment and reads a configuration file. The other lines use
+     * the instance role and {@code --endpoint-url}.
+     */
+    private static final String WITH_VARIABLES =
+            "AWS_ACCESS_KEY_ID=training AWS_SECRET_ACCESS_KEY=training AWS_CONFIG_FILE=/dev/null ";
+
     static TrainingPlan of(String tool) {
         String aws = " --endpoint-url http://" + ANSWERS;
         String etcd = " --endpoints " + ETCD;
         String http = " --http 127.0.0.1:0";
         String targets = " --elb web --target-group api" + aws;
-        String node = " --wait 0s --peer-timeout 5s --client-port " + CLIENT_PORT + " --peer-port " + PEER_PORT + aws;
+        String ports = " --wait 0s --peer-timeout 5s --client-port " + CLIENT_PORT + " --peer-port " + PEER_PORT;
+        String node = ports + aws;
         String member = " --data-dir no-data --listen private" + node;
         return switch (tool) {
-            case "elb-presence" -> usually("--status" + targets, "--drain-timeout 1s" + targets + http);
+            case "elb-presence" ->
+                usually(
+                        WITH_VARIABLES + "--status --elb web --target-group api",
+                        "--drain-timeout 1s" + targets + http);
             case "clustercron" ->
                 new TrainingPlan(
-                        List.of("-v -o" + aws + " alb api /bin/true", "-v -o" + aws + " elb web /bin/true"),
+                        List.of(
+                                WITH_VARIABLES + "elb web",
+                                "-v -o" + aws + " alb api /bin/true",
+                                "-v -o" + aws + " elb web /bin/true"),
                         List.of(
                                 "-v --slot 1h --job one --no-overlap --keep-output --ping http://" + ANSWERS + "/ping"
                                         + etcd + aws + " elb web /bin/true",
@@ -48,13 +62,13 @@ record TrainingPlan(List<String> usual, List<String> seldom) {
                 usually(
                         // On a slow machine the first call to etcd can time out, so a less important line comes first.
                         "status" + etcd + aws,
-                        "plan" + etcd + aws,
+                        WITH_VARIABLES + "plan" + etcd,
                         "run --once" + etcd + aws,
                         "run" + etcd + aws + http);
             case "etcd-aws-cluster" ->
                 usually(
                         // The first of these two lines absorbs a timeout on a slow machine.
-                        "--client --asg group" + node + etcd,
+                        WITH_VARIABLES + "--client --asg group" + ports + etcd,
                         "--client --asg group" + node + etcd,
                         // The other instance of this group is not up, so this one offers to create a cluster, and
                         // waits.
