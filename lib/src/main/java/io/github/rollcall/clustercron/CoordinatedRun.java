@@ -114,10 +114,10 @@ final class CoordinatedRun {
         }
     }
 
-    /** Makes one attempt, and returns false if it fails. */
+    /** Returns false if etcd does not respond after a brief retry. */
     private boolean isPausedAsFarAsKnown() {
         try {
-            return isPaused(EtcdRetry.within(Duration.ZERO, shutdown));
+            return isPaused(EtcdRetry.within(Duration.ofSeconds(1), shutdown));
         } catch (RollcallException e) {
             log.debug("could not check whether the job is paused: " + e.getMessage());
             return false;
