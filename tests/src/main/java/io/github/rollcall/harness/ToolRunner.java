@@ -36,7 +36,7 @@ public final class ToolRunner {
 
     /**
      * The time after which a build, an installation or a boot counts as hung. Such a step needs up to two minutes of CPU time, and
-     * it can get as little as a tenth of one core while twelve tests run on two cores.
+     * it can get as little as a tenth of one core while other tests run.
      */
     public static final Duration LONG_PATIENCE = Duration.ofMinutes(20);
 
