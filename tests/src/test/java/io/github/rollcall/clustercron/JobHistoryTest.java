@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,7 +47,7 @@ class JobHistoryTest extends JobScene {
 
     @Test
     void aJobIsRunningUntilItsCommandExits() throws IOException {
-        Run run = startLongJob("--job report");
+        Run run = startRecordedJob();
         assertThat(state()).isEqualTo("running");
         assertThat(control("jobs").exit()).isZero();
 
@@ -108,7 +109,7 @@ class JobHistoryTest extends JobScene {
 
     @Test
     void aPausedJobRunsNowhereAndLeavesItsSlotFree() throws IOException {
-        String options = "-v --job report --slot 1d --grace 1h";
+        String options = "-v --job report --slot 438000h --grace 1h";
         Run pause = control("pause", "report");
         assertThat(pause.exit()).isZero();
         assertThat(pause.err()).contains("no run of 'report' is recorded");
@@ -129,14 +130,14 @@ class JobHistoryTest extends JobScene {
 
     @Test
     void forgetRemovesOneJobAndKeepsItsSlot() {
-        job("--job a --slot 1d", "true").run();
+        job("--job a --slot 438000h", "true").run();
         job("--job a/b", "true").run();
 
         assertThat(control("forget", "a").exit()).isZero();
 
         assertThat(onlyJob().get("job").getAsString()).isEqualTo("a/b");
         assertThat(etcd.all("/clustercron/.history/")).hasSize(1);
-        assertThat(job("--job a --slot 1d", "true").run().exit()).isEqualTo(1);
+        assertThat(job("--job a --slot 438000h", "true").run().exit()).isEqualTo(1);
         for (String command : List.of("forget", "history", "resume")) {
             Run unknown = control(command, "a");
             assertThat(unknown.exit()).isEqualTo(78);
@@ -146,7 +147,7 @@ class JobHistoryTest extends JobScene {
 
     @Test
     void aRunThatEndsDoesNotBringAForgottenJobBack() throws IOException {
-        Run run = startLongJob("--job report");
+        Run run = startRecordedJob();
         control("forget", "report");
 
         finish(run);
@@ -172,7 +173,7 @@ class JobHistoryTest extends JobScene {
     void anEtcdRoleForTheSlotsAloneStillRunsTheJob() {
         etcd.addUser("cron", "password", "/clustercron/report/");
         etcd.enableAuth("secret");
-        InProcess job = job("--job report --slot 1d", "true").env("ETCDCTL_USER", "cron:password");
+        InProcess job = job("--job report --slot 438000h", "true").env("ETCDCTL_USER", "cron:password");
 
         Run run = job.run();
 
@@ -237,5 +238,13 @@ class JobHistoryTest extends JobScene {
                 .contains("Usage: clustercron " + command, "--endpoints", "Example:\n  clustercron " + command)
                 .doesNotContain("--region");
         assertThat(help.lines()).allMatch(line -> line.length() <= 80);
+    }
+
+    /** The command also starts if the first attempt to record the start has timed out. */
+    private Run startRecordedJob() {
+        Run run = startLongJob("--job report");
+        Awaitility.await()
+                .until(() -> !etcd.all("/clustercron/.jobs/report/status").isEmpty());
+        return run;
     }
 }

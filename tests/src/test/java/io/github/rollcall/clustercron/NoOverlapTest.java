@@ -33,7 +33,7 @@ class NoOverlapTest extends JobScene {
     void aNewMasterDoesNotStartWhileTheOldOneStillRuns() throws IOException {
         Run earlier = startLongJob(OPTIONS);
         moto.ec2.stopInstances(r -> r.instanceIds(master));
-        InProcess next = tool().args(line(other, OPTIONS + " --slot 1d", "echo >>ran"));
+        InProcess next = tool().args(line(other, OPTIONS + " --slot 438000h", "echo >>ran"));
 
         Run skipped = next.run();
         assertThat(skipped.exit()).isEqualTo(1);

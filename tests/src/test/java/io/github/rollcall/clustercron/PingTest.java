@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PingTest extends JobScene {
     private static final String SECRET = "5c1f0b7e-secret";
 
+    /** The start is reported in the background, so a script that ends at once could overtake that report. */
+    private static final String AFTER_START = "until [ -e pinged ]; do sleep 0.1; done; ";
+
     private record Request(String uri, String body, String authorization) {}
 
     private final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -40,6 +44,7 @@ class PingTest extends JobScene {
                 String login = exchange.getRequestHeaders().getFirst("Authorization");
                 requests.add(new Request(exchange.getRequestURI().toString(), body, login));
                 exchange.sendResponseHeaders(Objects.requireNonNullElse(statuses.poll(), 200), -1);
+                Files.writeString(folder.resolve("pinged"), "");
             }
         });
         server.start();
@@ -60,7 +65,7 @@ class PingTest extends JobScene {
 
     @Test
     void theStartAndTheExitCodeAreReportedOnceWithOneRunId() {
-        Run run = job("-vv --retries 1 --retry-delay 0 --ping " + url(), "echo private; exit 3")
+        Run run = job("-vv --retries 1 --retry-delay 0 --ping " + url(), AFTER_START + "echo private; exit 3")
                 .run();
 
         assertThat(run.exit()).isEqualTo(3);
@@ -76,7 +81,9 @@ class PingTest extends JobScene {
     void theVariableWorksWithALoginAQueryAndTheOutput() {
         String url = url().replace("://", "://me:p%40ss@") + "/?create=1\r";
 
-        job("--keep-output", "echo über").env("CLUSTERCRON_PING_URL", url).run();
+        job("--keep-output", AFTER_START + "echo über")
+                .env("CLUSTERCRON_PING_URL", url)
+                .run();
 
         assertThat(requests).hasSize(2);
         assertThat(requests.get(1).uri()).startsWith("/" + SECRET + "/0?create=1&rid=");
@@ -98,12 +105,12 @@ class PingTest extends JobScene {
 
     @Test
     void aNodeThatDoesNotRunTheJobSendsNothing() {
-        job("--job a --slot 1d", "true").run();
+        job("--job a --slot 438000h", "true").run();
         control("pause", "b");
 
         assertThat(tool().args(line(other, "--ping " + url(), "true")).run().exit())
                 .isEqualTo(1);
-        assertThat(job("--job a --slot 1d --ping " + url(), "true").run().exit())
+        assertThat(job("--job a --slot 438000h --ping " + url(), "true").run().exit())
                 .isEqualTo(1);
         assertThat(job("--job b --ping " + url(), "true").run().exit()).isEqualTo(1);
         assertThat(job("--explain --ping " + url(), "true").run().exit()).isZero();
@@ -114,7 +121,7 @@ class PingTest extends JobScene {
     void aTransientFailureIsRetried() {
         statuses.addAll(List.of(200, 503, 429));
 
-        Run run = job("--ping " + url(), "true").run();
+        Run run = job("--ping " + url(), AFTER_START + "true").run();
 
         assertThat(run.err()).isEmpty();
         assertThat(signals()).containsExactly("start", "0", "0", "0");
@@ -124,7 +131,7 @@ class PingTest extends JobScene {
     void aRejectedPingIsLoggedWithoutTheUrl() {
         statuses.addAll(List.of(404, 404));
 
-        Run run = job("-vv --ping " + url(), "true").run();
+        Run run = job("-vv --ping " + url(), AFTER_START + "true").run();
 
         assertThat(run.exit()).isZero();
         assertThat(run.err())

@@ -17,7 +17,7 @@ class RetriesTest extends JobScene {
     void aFailedCommandIsRepeatedUntilItSucceeds() throws IOException {
         String thirdTime = "echo >>ran; echo try; [ $(wc -l <ran) = 3 ]";
 
-        Run run = job("--job a --slot 1d --keep-output --retries 5 --retry-delay 10ms", thirdTime)
+        Run run = job("--job a --slot 438000h --keep-output --retries 5 --retry-delay 10ms", thirdTime)
                 .run();
 
         assertThat(run.exit()).isZero();

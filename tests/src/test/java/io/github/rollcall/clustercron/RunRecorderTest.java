@@ -95,6 +95,7 @@ class RunRecorderTest {
     @Test
     void aRunIsLostWhenItsNodeStopsRenewing() {
         RunRecorder recorder = started(proxied, Optional.empty(), Duration.ofSeconds(2));
+        await().atMost(JobScene.LONG).until(() -> job().status().isPresent());
 
         proxy.close();
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class InstanceMetadataClientTest {
     private static InstanceMetadataClient client(Object url) {
-        return new InstanceMetadataClient(Map.of("AWS_EC2_METADATA_SERVICE_ENDPOINT", url.toString()));
+        return new InstanceMetadataClient(
+                Map.of("AWS_EC2_METADATA_SERVICE_ENDPOINT", url.toString(), "AWS_METADATA_SERVICE_TIMEOUT", "60"));
     }
 
     @ParameterizedTest

@@ -154,7 +154,7 @@ class ElbPresenceNoticesTest extends InstanceScene {
         assertThat(aws.calls(DEREGISTER)).isZero();
 
         metadata.spotNotice("stop", deadline).is(Mood.WELL);
-        run.says(OUT);
+        run.says(OUT).says("lifecycle: recovered");
         metadata.is(fault);
         run.says("notices can be missed", 2);
         metadata.is(Mood.WELL);

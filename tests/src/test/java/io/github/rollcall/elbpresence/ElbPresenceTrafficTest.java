@@ -51,6 +51,8 @@ class ElbPresenceTrafficTest extends InstanceScene {
 
         metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
         run.says("out of service");
+        // The last request that was routed to the instance may still be on its way.
+        awaitMoreResponses();
         killSpotInstance(run);
 
         assertThat(responses).containsOnly("spot", "other");
@@ -63,7 +65,13 @@ class ElbPresenceTrafficTest extends InstanceScene {
 
         metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
         awaitMoreResponses();
-        killSpotInstance(run);
+        // The drain lasts until the client has had its turn, however busy the machine is.
+        balancer.deregistrationDelay(Duration.ofHours(1));
+        spotServer.stop(0);
+        run.signal("TERM");
+        eventually(() -> responses.contains("failed"));
+        balancer.deregistrationDelay(Duration.ZERO);
+        run.exit();
 
         assertThat(responses).containsOnly("spot", "other", "failed");
     }

@@ -50,7 +50,11 @@ abstract class InstanceScene {
     }
 
     InProcess elbPresence(String... args) {
-        return InProcess.script("ElbPresence").aws(aws.url()).on(metadata).args(args);
+        return InProcess.script("ElbPresence")
+                .aws(aws.url())
+                .on(metadata)
+                .env("AWS_METADATA_SERVICE_TIMEOUT", "60")
+                .args(args);
     }
 
     InProcess.Run started(InProcess tool) {

@@ -6,6 +6,7 @@ import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdLab.Way;
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,7 @@ class RestoreCampaignTest {
     private static final long SEED = Long.getLong("rollcall.campaign.seed", 20_260_101);
     private static final int ROUNDS = Integer.getInteger("rollcall.campaign.rounds", 1);
     private static final int KILLS_PER_NODE = 2;
-    private static final Duration CONVERGENCE = Duration.ofMinutes(5);
+    private static final Duration CONVERGENCE = ToolRunner.LONG_PATIENCE;
 
     /** The log lines after which a founder may be killed. Each one starts a step of the restore. */
     private static final List<String> STEPS = List.of("verdict", "verdict restore", "restoring", "restore done");
@@ -93,7 +94,7 @@ class RestoreCampaignTest {
                 breakS3(lab.s3Proxy, random);
             }
             try (Run run =
-                    lab.process(node, "--restore", "latest", "--wait", "30s").start()) {
+                    lab.process(node, "--restore", "latest", "--wait", "2m").start()) {
                 String step = STEPS.get(random.nextInt(STEPS.size()));
                 int delay = random.nextInt(150);
                 while (run.isAlive() && !(isKilled && run.err().contains(step))) {

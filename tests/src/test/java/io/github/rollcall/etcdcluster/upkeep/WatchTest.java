@@ -170,8 +170,7 @@ class WatchTest {
         Watcher watcher = watch(etcd);
         assertThat(watcher.tool.args(store, "--dry-run").run().exit()).isEqualTo(78);
         watcher.start(store, "--backup-every", "2s").run.says("cannot upload the backup");
-        assertThat(watcher.metric("rollcall_etcd_task_failing{task=\"backup\"}"))
-                .isOne();
+        eventually(all -> watcher.metric("rollcall_etcd_task_failing{task=\"backup\"}") == 1);
         assertThat(watcher.metric("rollcall_etcd_backup_age_seconds")).isNaN();
 
         createBucket();
