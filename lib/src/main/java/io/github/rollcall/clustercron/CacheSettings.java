@@ -5,6 +5,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -62,7 +63,8 @@ record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockT
     private static Optional<IniFile> load(Path file) {
         try {
             FileTrust.check(file);
-            return Optional.of(IniFile.read(file));
+            // Version 0.2.0 accepts a file without the header.
+            return Optional.of(IniFile.parse(file.toString(), TextFiles.read(file), "cache"));
         } catch (NoSuchFileException absent) {
             return Optional.empty();
         } catch (IOException e) {

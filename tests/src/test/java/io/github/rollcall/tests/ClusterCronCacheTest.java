@@ -126,8 +126,17 @@ class ClusterCronCacheTest extends ClusterCronScene {
         assertThat(folder.resolve("my cache.json")).exists();
     }
 
+    @Test
+    void theSectionHeaderIsOptional() throws IOException {
+        Files.writeString(folder.resolve(".clustercron.ini"), "filename = ~/bare.json\n");
+
+        assertAsks(1, null);
+
+        assertThat(folder.resolve("bare.json")).exists();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"expire_time = 5", "[cache]\nsome prose", "{\"cache\": {}}"})
+    @ValueSource(strings = {"some prose", "[cache]\nsome prose", "{\"cache\": {}}"})
     void aFileThatIsNotAnIniFileIsRejected(String text) throws IOException {
         Files.writeString(folder.resolve(".clustercron.ini"), text);
 
