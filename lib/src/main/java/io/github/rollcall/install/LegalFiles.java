@@ -12,7 +12,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +27,9 @@ final class LegalFiles {
 
     private static final Pattern LEGAL_TEXT = Pattern.compile(
             "(?i)(?!.*\\.class$)(META-INF/(licenses?/.+|[^/]*(licen[cs]e|notice)[^/]*)|(licen[cs]e|notice)[^/]*)");
+    /** Protocol Buffers has no licence file in its jar. The comment at the start of this file is the whole licence. */
+    private static final String PROTOBUF_LICENCE = "google/protobuf/any.proto";
+
     private static final String RULE = "=".repeat(78);
 
     private LegalFiles() {}
@@ -97,15 +102,28 @@ final class LegalFiles {
             throws IOException {
         try (ZipFile jar = new ZipFile(library.jar().toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
-                if (!entry.isDirectory() && LEGAL_TEXT.matcher(entry.getName()).matches()) {
-                    try (InputStream content = jar.getInputStream(entry)) {
-                        String text = new String(content.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n");
-                        sourcesOfText
-                                .computeIfAbsent(text.stripTrailing(), first -> new ArrayList<>())
-                                .add(entry.getName() + " in " + library.coordinates());
-                    }
-                }
+                legalText(jar, entry).ifPresent(text -> sourcesOfText
+                        .computeIfAbsent(text.stripTrailing(), first -> new ArrayList<>())
+                        .add(entry.getName() + " in " + library.coordinates()));
             }
+        }
+    }
+
+    private static Optional<String> legalText(ZipFile jar, ZipEntry entry) throws IOException {
+        if (entry.getName().equals(PROTOBUF_LICENCE)) {
+            return Optional.of(read(jar, entry)
+                    .lines()
+                    .takeWhile(line -> line.startsWith("//"))
+                    .collect(Collectors.joining("\n")));
+        }
+        boolean isLegal =
+                !entry.isDirectory() && LEGAL_TEXT.matcher(entry.getName()).matches();
+        return isLegal ? Optional.of(read(jar, entry)) : Optional.empty();
+    }
+
+    private static String read(ZipFile jar, ZipEntry entry) throws IOException {
+        try (InputStream content = jar.getInputStream(entry)) {
+            return new String(content.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n");
         }
     }
 }
