@@ -14,18 +14,13 @@
   <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Rollcall parent</name>
-  <description>Small tools that keep the roll of an EC2 fleet.</description>
+  <description>Small tools for load balancers, etcd and cron on plain EC2 instances.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
-  <developers>
-    <developer>
-      <name>The Rollcall maintainers</name>
-    </developer>
-  </developers>
 
   <modules>
     <module>lib</module>
