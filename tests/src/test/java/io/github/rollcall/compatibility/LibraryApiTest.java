@@ -25,14 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the library's public API with that of 0.2.0, using japicmp. */
+/** Compares the library's public API with that of the newest release, using japicmp. */
 class LibraryApiTest {
     @TempDir
     private Path folder;
 
     @Test
     void noPublicMemberOfTheLastReleaseIsRemovedOrChanged() throws Exception {
-        Path release = Release.V0_2_0.export(folder.resolve("release"));
+        Path release = Release.newest().export(folder.resolve("release"));
         Path before = compiled("before", sources(release.resolve("lib/src/main/java")));
 
         assertThat(incompatibilities(before, library())).isEmpty();
@@ -40,11 +40,11 @@ class LibraryApiTest {
 
     @Test
     void theScriptsOfTheLastReleaseCompileWithThisLibrary() throws IOException {
-        Path release = Release.V0_2_0.export(folder.resolve("release"));
+        Path release = Release.newest().export(folder.resolve("release"));
         List<Path> scripts = new ArrayList<>(sources(release.resolve("scripts")));
         scripts.addAll(sources(release.resolve("examples/operator")));
 
-        assertThat(scripts).hasSize(11);
+        assertThat(scripts).hasSizeGreaterThanOrEqualTo(11);
         assertThatCode(() -> InProcess.compile(scripts, folder.resolve("classes")))
                 .doesNotThrowAnyException();
     }

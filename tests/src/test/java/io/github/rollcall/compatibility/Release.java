@@ -19,6 +19,10 @@ public enum Release {
         this.commit = commit;
     }
 
+    static Release newest() {
+        return values()[values().length - 1];
+    }
+
     /** Returns the folder with what {@link ReleaseRecorder} recorded of this release. */
     Path recorded() {
         return ToolRunner.root().resolve("tests/src/test/resources/releases").resolve(version);
