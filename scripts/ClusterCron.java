@@ -7,12 +7,14 @@
 // Without UsePerfData, the JVM writes no file to /tmp.
 // Netty's buffer pools would only cost memory.
 // Netty's flight recorder events would slow down the start.
+// The heap starts small and is limited, because the default sizes grow with the memory of the host.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m -Xmx64m
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
 // The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
 //DEPS io.github.rollcall:rollcall:0.3.0

@@ -8,6 +8,7 @@
 // The free ratios shrink the heap after a peak.
 // TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
 // Allowing native access avoids warnings on JDK 24 and later.
+// The heap may use 60% of the memory, because the default of 25% holds too few keys on a small host.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn24m
 //RUNTIME_OPTIONS -XX:MaxRAMPercentage=60
 //RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
@@ -15,6 +16,7 @@
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
 // The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
 //DEPS io.github.rollcall:rollcall:0.3.0
@@ -83,6 +85,13 @@ class LbManager extends Tool {
     @Command(
             name = "run",
             header = "Watches the keys and updates the load balancers until it is stopped.",
+            exitCodeList = {
+                "0:success, or stopped by a signal",
+                "64, 65:invalid option; with --once, a malformed key",
+                "69, 75:AWS or etcd is unreachable; with --once, a change is incomplete",
+                "70:internal error",
+                "77, 78:access denied; a load balancer is missing or full, or invalid configuration"
+            },
             footer = "  lbmanager run --ha --min-members 1 --switch-timeout 10m")
     static class Run extends Subcommand {
         @Mixin
@@ -118,6 +127,14 @@ class LbManager extends Tool {
     @Command(
             name = "plan",
             header = "Prints the changes that run would make. Exits with 2 if there are any.",
+            exitCodeList = {
+                "0:nothing to change",
+                "2:something to change",
+                "64, 65:invalid option; malformed key",
+                "69, 75:AWS or etcd is unreachable; throttled",
+                "70:internal error",
+                "77, 78:access denied; a load balancer is missing, or invalid configuration"
+            },
             footer = "  lbmanager plan --max-removals 20%%")
     static class Plan extends Subcommand {
         @Mixin
@@ -139,6 +156,13 @@ class LbManager extends Tool {
     @Command(
             name = "status",
             header = "Prints the desired and the registered members, and their health.",
+            exitCodeList = {
+                "0:success",
+                "64, 65:invalid option; malformed key",
+                "69, 75:AWS, etcd or the --from URL is unreachable; throttled",
+                "70:internal error",
+                "77, 78:access denied; a load balancer is missing, or invalid configuration"
+            },
             footer = "  lbmanager status --from http://127.0.0.1:9102")
     static class Status extends Subcommand {
         @Mixin
@@ -170,6 +194,13 @@ class LbManager extends Tool {
     @Command(
             name = "announce",
             header = "Keeps KEY in etcd under a lease until it is stopped.",
+            exitCodeList = {
+                "0:stopped by a signal",
+                "64:invalid option or KEY",
+                "69, 75:etcd, AWS or the metadata service is unreachable, or a deadline passed",
+                "70:internal error",
+                "77, 78:access denied; invalid configuration"
+            },
             footer = "  lbmanager announce alb/us-east-1/api/multiple --linger 30s --leave-on spot,scale-in")
     static class Announce extends Subcommand {
         @Parameters(
@@ -224,6 +255,14 @@ class LbManager extends Tool {
             description = "%nWarning: lbmanager then empties these load balancers and deletes these DNS records,"
                     + " immediately if it is running and otherwise at its next start. Only its --policy, --min-members"
                     + " and --max-removals can keep members. On a terminal, purge asks for confirmation.",
+            exitCodeList = {
+                "0:success",
+                "64:invalid option",
+                "69:etcd is unreachable",
+                "70:internal error",
+                "75:cancelled, or etcd is busy",
+                "77, 78:access denied; invalid configuration"
+            },
             footer = "  lbmanager purge --dry-run")
     static class Purge extends Subcommand {
         @Option(names = "--dry-run", description = "Show the members that would be deregistered, and exit.")
