@@ -26,6 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 class ClusterCronBench {
@@ -45,7 +47,7 @@ class ClusterCronBench {
                     + " head -n 1)\" = \"$2\" ]";
 
     public static void main(String... args) throws Exception {
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
         Measurements measured = new Measurements();
         Path caches = Files.createTempDirectory("rollcall-bench");
         try (Moto moto = Moto.start();
@@ -53,11 +55,12 @@ class ClusterCronBench {
                 EtcdServer etcd = EtcdServer.start()) {
             String id = moto.instance().instanceId();
             String web = moto.classic();
-            moto.elb.registerInstancesWithLoadBalancer(
-                    r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+            moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web)
+                    .instances(Instance.builder().instanceId(id).build()));
             String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
             String arn = moto.arn(api);
-            moto.elbv2.registerTargets(r -> r.targetGroupArn(arn).targets(t -> t.id(id)));
+            moto.elbv2.registerTargets(r -> r.targetGroupArn(arn)
+                    .targets(TargetDescription.builder().id(id).build()));
             for (int run = -1; run < runs; run++) {
                 System.err.println(
                         run < 0 ? "clustercron: warming up" : "clustercron: run " + (run + 1) + " of " + runs);

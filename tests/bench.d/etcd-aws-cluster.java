@@ -65,7 +65,7 @@ class EtcdAwsClusterBench {
         System.setProperty("aws.accessKeyId", "AKIAROLLCALLTEST");
         System.setProperty("aws.secretAccessKey", "test");
         System.setProperty("aws.region", Moto.REGION);
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
         progress("installing the tool");
         Map<String, Function<Node, ToolRunner>> contestants = new LinkedHashMap<>();
         ToolRunner.ways("etcd-aws-cluster").forEach((name, tool) -> contestants.put(name, node -> node.own(tool)));

@@ -64,7 +64,7 @@ class EtcdPresenceBench {
 
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 10;
-        String levels = System.getenv().getOrDefault("ROLLCALL_BENCH_CONTAINERS", "1,20");
+        String levels = System.getenv().getOrDefault("ROLLCALL_BENCH_CONTAINERS", "20");
         int idleSeconds = Integer.parseInt(System.getenv().getOrDefault("ROLLCALL_BENCH_IDLE", "5"));
         Measurements reaction = new Measurements();
         Measurements idle = new Measurements();

@@ -67,7 +67,7 @@ class InstallBench {
     private InstallBench() throws IOException {}
 
     public static void main(String... args) throws Exception {
-        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 7;
+        int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
         InstallBench bench = new InstallBench();
         try {
             bench.findWays();
@@ -81,7 +81,10 @@ class InstallBench {
     }
 
     private void findWays() throws Exception {
-        must(ToolRunner.tool("install").args("--bundle", site.resolve("bundles").toString(), "--deb", "elb-presence"));
+        System.err.println("install: creating the bundle and the package");
+        must(ToolRunner.tool("install")
+                .env("JAVA_HOME", ToolRunner.NEWEST_JDK.toString())
+                .args("--bundle", site.resolve("bundles").toString(), "--deb", "elb-presence"));
         // Not measured, and so not to be made by publish.
         must(shell("cd \"$0\" && for tool in clustercron etcd-aws-cluster etcd-presence lbmanager; do"
                         + " touch $(echo elb-presence-*.tar.gz | sed s/elb-presence/$tool/); done")
@@ -95,6 +98,7 @@ class InstallBench {
         }
         addCatalog();
         if (DockerServer.whyNot() == null && System.getProperty("user.name").equals("root")) {
+            System.err.println("install: building the images");
             docker = DockerServer.startOnThisNetwork();
             must(shell(IMAGES).env("root", ToolRunner.root().toString()).env("site", site.toString()));
             addImage("elb-presence", "elb-presence" + OPTIONS);
@@ -161,6 +165,7 @@ class InstallBench {
         Measurements measured = new Measurements();
         String id = moto.instance().instanceId();
         for (int run = -1; run < runs; run++) {
+            System.err.println(run < 0 ? "install: warming up" : "install: run " + (run + 1) + " of " + runs);
             for (Way way : ways) {
                 shell(way.before()).run();
                 String balancer = moto.classic();

@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 
 class LbManagerBench {
     private static final Duration ADDED = Duration.ofMillis(50);
@@ -577,8 +578,8 @@ class LbManagerBench {
             });
             fault("a member is taken out by hand", s -> {}, s -> {
                 await(s, s.old, s.fresh);
-                moto.elb.deregisterInstancesFromLoadBalancer(
-                        r -> r.loadBalancerName(s.web).instances(i -> i.instanceId(s.old)));
+                moto.elb.deregisterInstancesFromLoadBalancer(r -> r.loadBalancerName(s.web)
+                        .instances(Instance.builder().instanceId(s.old).build()));
             });
             fault("what it watched is compacted while it is paused", s -> s.manager.signal("STOP"), s -> {
                 s.put(s.fresh);

@@ -41,8 +41,14 @@ public final class ToolRunner {
     public static final Duration LONG_PATIENCE = Duration.ofMinutes(20);
 
     /** The newest of this machine, where tests/run has found one: what commands are installed for, and bundles made by. */
-    public static final Path NEWEST_JDK =
-            Path.of(System.getProperty("rollcall.newest.jdk", System.getProperty("java.home")));
+    public static final Path NEWEST_JDK = Stream.of(
+                    System.getProperty("rollcall.newest.jdk"),
+                    System.getenv("ROLLCALL_SECOND_JDK"),
+                    System.getProperty("java.home"))
+            .filter(home -> home != null && !home.isEmpty())
+            .map(Path::of)
+            .findFirst()
+            .orElseThrow();
 
     private static final Pattern JBANG = Pattern.compile("(^|[/ ])jbang( |$)|\\.(java|jsh)( |$)");
     private static final Set<String> THROUGH_JBANG = ConcurrentHashMap.newKeySet();
@@ -129,16 +135,18 @@ public final class ToolRunner {
     }
 
     /**
-     * The ways to start a tool, by their names in a table: through JBang, and installed, on the JDK of this process and on
-     * that which {@code ROLLCALL_SECOND_JDK} names.
+     * Returns the ways to start a tool in a benchmark, by their names in a table. The last one is the command that is installed on
+     * the newest JDK. {@code tests/bench --full} adds JBang, and the command on the JDK of this process.
      */
     public static Map<String, ToolRunner> ways(String alias) {
         Map<String, ToolRunner> ways = new LinkedHashMap<>();
-        ways.put("./jbang " + alias, tool(alias));
-        Stream.of(System.getProperty("java.home"), System.getenv("ROLLCALL_SECOND_JDK"))
-                .filter(home -> home != null && !home.isEmpty())
-                .map(Path::of)
-                .forEach(home -> ways.put(alias + " installed, JDK " + release(home), installed(alias, home)));
+        List<Path> jdks = new ArrayList<>();
+        if (System.getenv("ROLLCALL_BENCH_FULL") != null) {
+            ways.put("./jbang " + alias, tool(alias));
+            jdks.add(Path.of(System.getProperty("java.home")));
+        }
+        jdks.add(NEWEST_JDK);
+        jdks.forEach(home -> ways.put(alias + " installed, JDK " + release(home), installed(alias, home)));
         return ways;
     }
 
