@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
@@ -60,16 +61,21 @@ class LibraryPageTest {
     @Test
     void theDaemonOfThePageRunsWithItsOwnDependencies() throws Exception {
         Path script = Files.writeString(folder.resolve("tg-watch.java"), block("java", "class TgWatch"));
+        AwsProxy aws = AwsProxy.before(moto);
+        aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
         String group = moto.targetGroup(TargetTypeEnum.INSTANCE);
         String id = moto.instance().instanceId();
         moto.elbv2.registerTargets(r -> r.targetGroupArn(moto.arn(group)).targets(target -> target.id(id)));
         String address = "127.0.0.1:" + Servers.freePort();
 
-        try (Run daemon = ToolRunner.tool(script.toString())
-                .aws(moto.url())
-                .args(group, "--http", address)
-                .start()) {
-            daemon.says("listening");
+        try (aws;
+                Run daemon = ToolRunner.tool(script.toString())
+                        .aws(aws.url())
+                        .args(group, "--http", address)
+                        .start()) {
+            daemon.says("listening").says("tg/" + group + ": warning");
+            assertThat(get(address, "/metrics")).contains("rollcall_ready 0.0");
+            aws.heal();
             await().untilAsserted(() -> assertThat(get(address, "/metrics")).contains("tg_watch_healthy_targets 1.0"));
             assertThat(get(address, "/")).contains("1 healthy");
             assertThat(daemon.signal("TERM").exit()).as("%s", daemon).isZero();
@@ -94,6 +100,14 @@ class LibraryPageTest {
 
         assertThat(maven.exit(ToolRunner.LONG_PATIENCE)).as("%s", maven).isZero();
         assertThat(folder.resolve("target/classes/TgWatch.class")).exists();
+        // Compiling does not show whether the dependencies that are needed only at run time are listed.
+        assertThat(Pattern.compile("//DEPS [^:]+:([^:\\s]+)")
+                        .matcher(block("java", "class TgWatch"))
+                        .results())
+                .hasSize(8)
+                .allSatisfy(dependency -> assertThat(folder.resolve("pom.xml"))
+                        .content()
+                        .contains("<artifactId>" + dependency.group(1) + "<"));
     }
 
     private static String block(String language, String part) throws IOException {
