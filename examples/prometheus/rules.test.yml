@@ -33,8 +33,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: a, target: elb/web}
             exp_annotations:
-              summary: "elb/web has a registered, and it gets no traffic"
-              runbook: "elb-presence --status --elb NAME (or --target-group NAME) on the instance names the reason that AWS gives; look at the health check."
+              summary: "a is registered with elb/web, but gets no traffic"
+              runbook: "On the instance, run elb-presence --status with --elb NAME or --target-group NAME to see the reason. Then inspect the health check."
       - {eval_time: 9m, alertname: RollcallOutOfService, exp_alerts: []}
       - eval_time: 6m
         alertname: RollcallNotRegistered
@@ -42,15 +42,15 @@ tests:
           - exp_labels: {severity: page, instance: b, target: elb/web}
             exp_annotations:
               summary: "b is not registered with elb/web although its service runs"
-              runbook: "Read elb-presence's log: AWS refuses, or another client removed it; with --reassert it is put back."
+              runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. --reassert registers it again."
       - {eval_time: 20m, alertname: RollcallNoLeader, exp_alerts: []}
       - eval_time: 22m
         alertname: RollcallNoLeader
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "no copy of lbmanager acts"
-              runbook: "Is etcd reachable from the copies? etcdctl endpoint status; then their logs."
+              summary: "No replica of lbmanager is the leader"
+              runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
       # There is no lbmanager any more; copies that do not answer have an alert of their own.
       - {eval_time: 40m, alertname: RollcallNoLeader, exp_alerts: []}
       - eval_time: 3m
@@ -58,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: "2 copies of lbmanager act at once"
+              summary: "2 replicas of lbmanager are active at the same time"
               runbook: "Start them with --ha and the same --config-path, or stop all but one."
       - {eval_time: 12m, alertname: RollcallTwoLeaders, exp_alerts: []}
       - {eval_time: 4m, alertname: RollcallRemovalsHeldBack, exp_alerts: []}
@@ -68,7 +68,7 @@ tests:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/web}
             exp_annotations:
               summary: "3 removals from elb/r/web are held back"
-              runbook: "http://127.0.0.1:9102/status.json on the instance names the guard; restore the keys, change the guard, or restart every copy with --accept-reset."
+              runbook: "http://127.0.0.1:9102/status.json on the instance names the guard. Restore the keys, change the guard, or restart every replica with --accept-reset."
       - {eval_time: 3m, alertname: RollcallNoSuccess, exp_alerts: []}
       # Not of web, whose removals are held back: that has an alert of its own.
       - eval_time: 6m
@@ -76,8 +76,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/api}
             exp_annotations:
-              summary: "elb/r/api was not brought into its state for three resyncs"
-              runbook: "http://127.0.0.1:9102/status.json on the instance shows what AWS answered last for it."
+              summary: "elb/r/api has not been reconciled for three resync intervals"
+              runbook: "http://127.0.0.1:9102/status.json on the instance shows the last response from AWS."
       - eval_time: 6m
         alertname: RollcallMalformedKeys
         exp_alerts:
@@ -91,30 +91,30 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: m1}
             exp_annotations:
-              summary: "lbmanager on m1 has not heard from etcd for three resyncs"
-              runbook: "etcdctl endpoint status from that host; load balancers stay as they are meanwhile."
+              summary: "lbmanager on m1 has had no response from etcd for three resync intervals"
+              runbook: "Run etcdctl endpoint status on that host. The load balancers stay unchanged during the outage."
       - {eval_time: 6m, alertname: RollcallNotPublished, exp_alerts: []}
       - eval_time: 8m
         alertname: RollcallNotPublished
         exp_alerts:
           - exp_labels: {severity: page, instance: d, container: web}
             exp_annotations:
-              summary: "etcd does not have what it should of web on d"
-              runbook: "GET /readyz names the reason: etcd is silent or refuses."
+              summary: "The keys of web on d are out of date in etcd"
+              runbook: "GET /readyz names the reason. etcd is unreachable or refuses the request."
       - eval_time: 3m
         alertname: RollcallNotReady
         exp_alerts:
           - exp_labels: {severity: page, job: rollcall, instance: a}
             exp_annotations:
-              summary: "a does not answer"
-              runbook: "systemctl status on the host; GET /readyz names the reason where it answers."
+              summary: "a does not respond"
+              runbook: "Run systemctl status on the host. If the daemon responds, GET /readyz names the reason."
       - eval_time: 5m
         alertname: RollcallDockerSilent
         exp_alerts:
           - exp_labels: {severity: page, instance: d}
             exp_annotations:
-              summary: "etcd-presence on d has not heard from Docker for two minutes"
-              runbook: "GET /readyz names the reason, which may be etcd at the start; docker ps on the host. The keys stay as they are meanwhile."
+              summary: "etcd-presence on d has had no response from Docker for two minutes"
+              runbook: "GET /readyz names the reason, which can be etcd during start-up. Run docker ps on the host. The keys stay unchanged during the outage."
       - eval_time: 12m
         alertname: RollcallAwsRefuses
         exp_alerts:
@@ -128,4 +128,4 @@ tests:
           - exp_labels: {severity: ticket, instance: d}
             exp_annotations:
               summary: "etcd-presence on d lost its leases 28 times in 15 minutes"
-              runbook: "etcd is unreachable for longer than --ttl again and again: look at its disk and leader changes."
+              runbook: "etcd is repeatedly unreachable for longer than --ttl. Check its disk and its leader changes."

@@ -119,7 +119,7 @@ final class CredentialCache {
             // A file that is being rewritten may be missing or empty for a moment.
             throw new RollcallException(
                     ExitCode.TEMPORARY,
-                    "the configured AWS credentials are no longer there; restore them, or restart this tool to use"
+                    "the configured AWS credentials are missing; restore them, or restart this tool to use"
                             + " the instance role");
         }
         return source;

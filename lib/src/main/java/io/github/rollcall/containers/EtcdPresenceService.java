@@ -317,12 +317,12 @@ public final class EtcdPresenceService implements Monitored {
         Metrics.Each<ContainerView> each = new Metrics.Each<>("container", publisher::views, ContainerView::name);
         metrics.gauge(
                 "rollcall_container_published",
-                "1 if etcd has the container's ports, as last heard",
+                "1 if etcd had the container's ports at the last check",
                 each,
                 container -> container.isPublished() ? 1 : 0);
         metrics.gauge(
                 "rollcall_container_out_of_sync",
-                "1 while etcd does not have what it should of the container",
+                "1 while the container's keys in etcd are out of date",
                 each,
                 container -> container.isInSync() ? 0 : 1);
         if (discovery.isAnnouncing() || discovery.hasDns()) {
@@ -333,9 +333,7 @@ public final class EtcdPresenceService implements Monitored {
                     container -> container.problems().size());
         }
         metrics.gauge(
-                "rollcall_docker_last_seen_timestamp_seconds",
-                "When Docker last answered with all containers, or 0",
-                () -> {
+                "rollcall_docker_last_seen_timestamp_seconds", "When Docker last listed all containers, or 0", () -> {
                     Instant lastSeen = watcher.lastSeen();
                     return lastSeen == null ? 0 : lastSeen.toEpochMilli() / 1_000.0;
                 });

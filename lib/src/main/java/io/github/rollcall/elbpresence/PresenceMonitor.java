@@ -120,7 +120,7 @@ final class PresenceMonitor implements Monitored {
                 target -> target.isInService() ? 1 : 0);
         metrics.gauge(
                 "rollcall_target_last_seen_timestamp_seconds",
-                "When AWS last answered for the target",
+                "When AWS last responded for the target",
                 each,
                 target -> target.lastSeen().toEpochMilli() / 1_000.0);
         metrics.awsCalls(awsCalls);

@@ -139,7 +139,8 @@ public final class EtcdConnection implements AutoCloseable {
                 T answer = EtcdEndpoints.await(question.apply(client), timeout);
                 if (answer instanceof Response response && response.getHeader().getClusterId() == 0) {
                     throw new RollcallException(
-                            ExitCode.UNAVAILABLE, "what answers at " + endpoints.names() + " is not etcd's v3 API");
+                            ExitCode.UNAVAILABLE,
+                            "the server at " + endpoints.names() + " does not provide etcd's v3 API");
                 }
                 unreachable.recovered();
                 return answer;

@@ -118,7 +118,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
             return answer.get(atMost.toMillis() + 500, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RollcallException(ExitCode.TEMPORARY, "interrupted while etcd was asked", e);
+            throw new RollcallException(ExitCode.TEMPORARY, "the request to etcd was interrupted", e);
         }
     }
 
@@ -209,7 +209,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         if (status.isOk() && leftOut.remove(url(turn))) {
-                            Log.of("etcd").info("endpoint " + url(turn) + " serves again");
+                            Log.of("etcd").info("endpoint " + url(turn) + " recovered");
                         }
                         // Without a connection it has not left this process.
                         boolean sent = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
@@ -239,7 +239,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
                 connection.shutdown();
             }
             if (urls.size() > 1 && !closed && (isUnable || !sent) && leftOut.add(url)) {
-                Log.of("etcd").warn("endpoint " + url + " is left out for now: " + words);
+                Log.of("etcd").warn("endpoint " + url + " is temporarily skipped: " + words);
             }
         }
         CallFailure failure = new CallFailure(url, sent && !isUnable, words, status.getCause());

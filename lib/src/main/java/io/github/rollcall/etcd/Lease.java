@@ -65,7 +65,8 @@ public final class Lease {
         try {
             long seconds = etcd.ask(c -> c.getLeaseClient().keepAliveOnce(id)).getTTL();
             if (seconds <= 0) {
-                throw new RollcallException(ExitCode.TEMPORARY, "etcd has ended it: " + EtcdErrors.NO_LEASE);
+                throw new RollcallException(
+                        ExitCode.TEMPORARY, "the lease expired or was revoked: " + EtcdErrors.NO_LEASE);
             }
             ttl = Duration.ofSeconds(seconds);
             renewed = sent;

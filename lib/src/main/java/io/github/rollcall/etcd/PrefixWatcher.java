@@ -192,7 +192,7 @@ public final class PrefixWatcher {
         Map<String, Long> changes = known.isEmpty() ? current : changesTo(current);
         // The listener already knows every key that was written up to that revision.
         if (reported > 0 && changes.values().stream().anyMatch(r -> r != DELETED && r <= reported)) {
-            reset("etcd was restored from a backup: its keys are older than they were");
+            reset("etcd was restored from a backup: key revisions decreased");
         }
         if (!changes.isEmpty() || reported == 0) {
             // If the listener fails, the changes remain unknown and are reported again.
@@ -283,8 +283,8 @@ public final class PrefixWatcher {
         Watch.Listener listener = Watch.listener(
                 response -> queue.add(new Event.Changed(response)),
                 cause -> queue.add(new Event.Failed(cause)),
-                () -> queue.add(new Event.Failed(
-                        new RollcallException(ExitCode.UNAVAILABLE, "the watch of etcd's keys has ended"))));
+                () -> queue.add(
+                        new Event.Failed(new RollcallException(ExitCode.UNAVAILABLE, "the etcd watch was closed"))));
         WatchOption option = WatchOption.builder()
                 .withRevision(reported + 1)
                 .withRequireLeader(true)

@@ -36,7 +36,7 @@ record ClassArchive(String tool, Path folder) {
      */
     JavaCommand train(JavaCommand command) throws IOException, InterruptedException {
         Log log = Log.of(tool);
-        log.info("recording what it loads", "java", System.getProperty("java.version"));
+        log.info("creating the class archive", "java", System.getProperty("java.version"));
         try {
             record(command, new TrainingProcess(command, Folders.make(folder.resolve("training"))));
             return using(command);
@@ -60,7 +60,7 @@ record ClassArchive(String tool, Path folder) {
             training.run(command.with("-XX:AOTCacheOutput=" + archive).with(noProfiles), plan.usual());
             if (!Files.exists(Path.of(archive))) {
                 // A second JVM assembles the cache. If it fails, the recording JVM still exits with 0.
-                throw new IOException("the JVM could not write it (disk full, for example); -v shows what it logs");
+                throw new IOException("the JVM could not write the archive; check the disk space, or use -v");
             }
             if (!plan.seldom().isEmpty()) {
                 recordLayer(command, training, plan.seldom());

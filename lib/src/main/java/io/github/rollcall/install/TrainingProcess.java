@@ -122,7 +122,7 @@ final class TrainingProcess {
                 return text;
             }
         }
-        log.warn("the stand-in for etcd did not start, so calls to etcd will start more slowly");
+        log.warn("the simulated etcd did not start, so calls to etcd will start more slowly");
         return refusing;
     }
 

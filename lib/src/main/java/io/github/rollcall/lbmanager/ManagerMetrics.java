@@ -24,7 +24,7 @@ final class ManagerMetrics {
     void addTo(Metrics metrics) {
         Metrics.Each<LoadBalancerSnapshot> each =
                 new Metrics.Each<>("load_balancer", loop::snapshots, s -> s.id().toString());
-        metrics.gauge("rollcall_lb_desired_members", "Members that keys ask for", each, this::desiredMembers);
+        metrics.gauge("rollcall_lb_desired_members", "Desired members", each, this::desiredMembers);
         metrics.gauge(
                 "rollcall_lb_actual_members", "Members registered, as last read", each, ManagerMetrics::actualMembers);
         metrics.gauge(

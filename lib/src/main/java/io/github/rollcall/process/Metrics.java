@@ -41,11 +41,11 @@ public final class Metrics {
     Metrics(String tool, Monitored daemon) {
         Info.builder()
                 .name("rollcall_build_info")
-                .help("1, with what runs as labels")
+                .help("Always 1; the labels identify the tool and the versions of Rollcall and Java")
                 .labelNames("tool", "version", "java")
                 .register(registry)
                 .setLabelValues(tool, Tool.version(), Runtime.version().toString());
-        gauge("rollcall_ready", "1 if /readyz answers 200", () -> daemon.notReadyBecause() == null ? 1 : 0);
+        gauge("rollcall_ready", "1 if /readyz returns 200", () -> daemon.notReadyBecause() == null ? 1 : 0);
         daemon.addTo(this);
     }
 
@@ -95,7 +95,7 @@ public final class Metrics {
     public void awsCalls(Map<String, LongAdder> calls) {
         CounterWithCallback.builder()
                 .name("rollcall_aws_calls_total")
-                .help("Attempts of AWS calls that were answered, by operation and HTTP status")
+                .help("Responses from AWS, by operation and HTTP status")
                 .labelNames("operation", "status")
                 .callback(counter -> calls.forEach((call, times) -> counter.call(times.sum(), call.split(" "))))
                 .register(registry);

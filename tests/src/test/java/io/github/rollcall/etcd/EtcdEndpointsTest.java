@@ -39,7 +39,7 @@ class EtcdEndpointsTest extends EtcdScene {
     private long linesWith(URI endpoint) {
         return logged.err()
                 .lines()
-                .filter(line -> line.contains("left out") && line.contains(endpoint.toString()))
+                .filter(line -> line.contains("temporarily skipped") && line.contains(endpoint.toString()))
                 .count();
     }
 
@@ -95,7 +95,7 @@ class EtcdEndpointsTest extends EtcdScene {
         other.kill();
         await().ignoreExceptions().until(() -> etcd.get("/k").isEmpty());
         // jetcd has the answer before the call has ended.
-        await().untilAsserted(() -> assertThat(logged.err()).contains("endpoint " + unable.url() + " serves again"));
+        await().untilAsserted(() -> assertThat(logged.err()).contains("endpoint " + unable.url() + " recovered"));
 
         unable.refuse("kv/txn", Status.Code.UNAVAILABLE, "etcdserver: no leader");
         assertThat(catchThrowableOfType(RollcallException.class, () -> put(etcd, "/k", "v")))

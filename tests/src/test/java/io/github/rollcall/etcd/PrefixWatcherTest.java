@@ -318,9 +318,9 @@ class PrefixWatcherTest extends PrefixWatcherScene {
     @CsvSource({
         "a, 0, 'the etcd cluster was replaced or restored from a backup: its cluster ... and its revision 3, and ... and 2 now'",
         // Meanwhile it has overtaken, and only the keys are known to be older.
-        "a, 9, etcd was restored from a backup: its keys are older than they were",
+        "a, 9, etcd was restored from a backup: key revisions decreased",
         // They are as many, and as old, as they were.
-        "c d, 9, etcd was restored from a backup: its keys are older than they were"
+        "c d, 9, etcd was restored from a backup: key revisions decreased"
     })
     void anEtcdThatWasPutBackIsToldBeforeWhatHasChangedByIt(String keys, int more, String why) {
         etcd.put(B, "");
