@@ -136,7 +136,7 @@ class ClusterCronCacheTest extends ClusterCronScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"some prose", "[cache]\nsome prose", "{\"cache\": {}}"})
+    @ValueSource(strings = {"some prose", "[cache]\nsome prose", "{\n\"cache\": {}\n}"})
     void aFileThatIsNotAnIniFileIsRejected(String text) throws IOException {
         Files.writeString(folder.resolve(".clustercron.ini"), text);
 
