@@ -53,7 +53,8 @@ final class BotoFiles {
                 .get("BOTO_CONFIG")
                 .map(Stream::of)
                 .or(() -> environment.get("BOTO_PATH").map(list -> Stream.of(list.split(":", -1))))
-                .orElseGet(() -> Stream.of("/etc/boto.cfg", "~/.boto"));
+                // Training never reads these files, so a lambda here would be generated at every start.
+                .orElse(Stream.of("/etc/boto.cfg", "~/.boto"));
         BotoFiles boto =
                 read(names.map(name -> environment.path("a boto file", name)).toList());
         boto.problems.forEach(Log.of("boto")::warn);

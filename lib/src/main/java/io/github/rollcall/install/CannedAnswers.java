@@ -42,7 +42,7 @@ final class CannedAnswers implements AutoCloseable {
             String key = form.contains("AutoScalingGroupNames.member.1=pair") ? action + ".pair" : action;
             String answer = form.isEmpty()
                     ? answers.getProperty(path, "{}").replace("{own-port}", String.valueOf(port()))
-                    : "<%1$sResponse>%2$s</%1$sResponse>"
+                    : "<%1$sResponse xmlns=\"urn:training\">%2$s<ResponseMetadata><RequestId>1</RequestId></ResponseMetadata></%1$sResponse>"
                             .formatted(action, answers.getProperty(key, "<" + action + "Result/>"));
             byte[] body = answer.getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", form.isEmpty() ? "application/json" : "text/xml");
