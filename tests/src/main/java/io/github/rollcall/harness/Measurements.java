@@ -118,7 +118,7 @@ public final class Measurements {
             return null;
         }
         List<Double> sorted = values.stream().sorted().toList();
-        String median = number(sorted.get(sorted.size() / 2));
+        String median = number((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
         String min = number(sorted.get(0));
         String max = number(sorted.get(sorted.size() - 1));
         return min.equals(max) ? median : median + " (" + min + " to " + max + ")";
