@@ -69,6 +69,11 @@ class RestoreRulesTest extends ClusterScene {
         stored.add(0, confirmed);
 
         assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(confirmed, BUMP));
+
+        Backup last = new Backup("etcd/c_noquorum.db", Instant.ofEpochSecond(1002), 7, 50, "3.5.16", "09", 20_512);
+        stored.add(0, last);
+
+        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(last, BUMP));
     }
 
     @Test

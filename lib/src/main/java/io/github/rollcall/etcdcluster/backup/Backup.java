@@ -57,16 +57,23 @@ public record Backup(
      * Such a backup gives way to one with a higher revision that the same cluster took shortly before.
      */
     public static Optional<Backup> latest(List<Backup> backups) {
-        return backups.stream()
-                .min(NEWEST_FIRST)
-                .map(newest -> newest.key.endsWith(NO_QUORUM + ".db") ? newest.mostAdvancedOf(backups) : newest);
+        return backups.stream().min(NEWEST_FIRST).map(newest -> newest.mostAdvancedOf(backups));
     }
 
     private Backup mostAdvancedOf(List<Backup> backups) {
-        return backups.stream()
+        List<Backup> recent = backups.stream()
                 .filter(other -> other.clusterId == clusterId && !other.time.isBefore(time.minus(SIMULTANEOUS)))
-                .min(Comparator.comparingLong(Backup::revision).reversed().thenComparing(NEWEST_FIRST))
-                .orElse(this);
+                .sorted(NEWEST_FIRST)
+                .toList();
+        Backup best = this;
+        for (Backup other : recent) {
+            best = other.revision > best.revision ? other : best;
+            if (!other.key.endsWith(NO_QUORUM + ".db")) {
+                // A quorum confirmed this backup, so an older one with a higher revision is from an earlier cluster.
+                break;
+            }
+        }
+        return best;
     }
 
     /** Returns the last part of the key, without the prefix. */
