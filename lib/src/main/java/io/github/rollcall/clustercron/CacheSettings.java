@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code [cache]} section of {@code /etc/clustercron.ini} and {@code ~/.clustercron.ini}. The user's file overrides the
- * system's file setting by setting.
+ * system's file setting by setting. The section header is optional.
  *
  * @param isNamed true if {@code filename} names the file; such a file is not overwritten unless it looks like a cache
  * @param expiry how long a response is used
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockTimeout) {
+    private static final Pattern WITHOUT_DELIMITER = Pattern.compile("^(filename|expire_time|max_iter)\\s++(?![=:])");
+
     /**
      * Reads the files.
      *
@@ -63,8 +67,9 @@ record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockT
     private static Optional<IniFile> load(Path file) {
         try {
             FileTrust.check(file);
-            // Version 0.2.0 accepts a file without the header.
-            return Optional.of(IniFile.parse(file.toString(), TextFiles.read(file), "cache"));
+            String text =
+                    TextFiles.read(file).lines().map(CacheSettings::asIniLine).collect(Collectors.joining("\n"));
+            return Optional.of(IniFile.parse(file.toString(), text, "cache"));
         } catch (NoSuchFileException absent) {
             return Optional.empty();
         } catch (IOException e) {
@@ -76,6 +81,12 @@ record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockT
             }
             return Optional.empty();
         }
+    }
+
+    /** Version 0.2.0 reads the file as Java properties, which can be indented, use ! for a comment, and omit the delimiter. */
+    private static String asIniLine(String line) {
+        String text = line.stripLeading();
+        return text.startsWith("!") ? "" : WITHOUT_DELIMITER.matcher(text).replaceFirst("$1 = ");
     }
 
     private static <T> Optional<T> setting(List<IniFile> files, String name, Function<String, T> parse) {

@@ -126,9 +126,10 @@ class ClusterCronCacheTest extends ClusterCronScene {
         assertThat(folder.resolve("my cache.json")).exists();
     }
 
-    @Test
-    void theSectionHeaderIsOptional() throws IOException {
-        Files.writeString(folder.resolve(".clustercron.ini"), "filename = ~/bare.json\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"filename = ~/bare.json", "! comment\nmax_iter 20\n  filename ~/bare.json"})
+    void theSyntaxThatVersion020AcceptedStillWorks(String text) throws IOException {
+        Files.writeString(folder.resolve(".clustercron.ini"), text);
 
         assertAsks(1, null);
 
