@@ -95,7 +95,11 @@ final class CommandRunner {
                 }
                 return result.hasStarted() ? result : RunResult.notStarted(notStarted.exit());
             }
-        } while (result.exit() != ExitCode.OK && awaitRetry(result, begin) && mayRetry.getAsBoolean());
+            // The time is checked last, because the wait and the requests to etcd can take longer than planned.
+        } while (result.exit() != ExitCode.OK
+                && awaitRetry(result, begin)
+                && mayRetry.getAsBoolean()
+                && isInTime(Duration.ZERO, begin));
         return result;
     }
 
@@ -109,8 +113,7 @@ final class CommandRunner {
             return false;
         }
         log.warn("failed; retrying", "exit", failed.exit(), "attempt", failed.attempts(), "delay", delay);
-        // The wait can take longer than planned, for example on a suspended machine.
-        return shutdown.sleepUnlessStopped(delay) && isInTime(Duration.ZERO, begin);
+        return shutdown.sleepUnlessStopped(delay);
     }
 
     private boolean isInTime(Duration delay, long begin) {
