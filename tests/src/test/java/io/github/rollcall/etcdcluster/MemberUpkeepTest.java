@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** The membership tasks of a daemon, on a real cluster. */
-class MemberUpkeepTest extends ClusterScene {
+public class MemberUpkeepTest extends ClusterScene {
     private final AtomicInteger awsCalls = new AtomicInteger();
 
     @Test
@@ -80,7 +80,8 @@ class MemberUpkeepTest extends ClusterScene {
         }
     }
 
-    private MemberUpkeep upkeep(EtcdLab lab, Node node) {
+    /** Returns the tasks of a node, also for the tests of the daemon. */
+    public MemberUpkeep upkeep(EtcdLab lab, Node node) {
         options(lab.options(node.dataDir).toArray(String[]::new));
         ScalingGroupReader groups = new ScalingGroupReader(
                 () -> {
