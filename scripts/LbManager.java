@@ -87,10 +87,10 @@ class LbManager extends Tool {
             header = "Watches the keys and updates the load balancers until it is stopped.",
             exitCodeList = {
                 "0:success, or stopped by a signal",
-                "64, 65:invalid option; with --once, a malformed key",
-                "69, 75:AWS or etcd is unreachable; with --once, a change is incomplete",
+                "64, 65:invalid option; with --once or --dry-run, a malformed key",
+                "69, 75:with --once or --dry-run: AWS or etcd is unreachable; a change is incomplete",
                 "70:internal error",
-                "77, 78:access denied; a load balancer is missing or full, or invalid configuration"
+                "77, 78:access denied; invalid configuration; with --once or --dry-run, a missing or full load balancer"
             },
             footer = "  lbmanager run --ha --min-members 1 --switch-timeout 10m")
     static class Run extends Subcommand {
@@ -128,12 +128,12 @@ class LbManager extends Tool {
             name = "plan",
             header = "Prints the changes that run would make. Exits with 2 if there are any.",
             exitCodeList = {
-                "0:nothing to change",
+                "0:nothing to change, except removals that are held back",
                 "2:something to change",
                 "64, 65:invalid option; malformed key",
                 "69, 75:AWS or etcd is unreachable; throttled",
                 "70:internal error",
-                "77, 78:access denied; a load balancer is missing, or invalid configuration"
+                "77, 78:access denied; a missing or full load balancer, or invalid configuration"
             },
             footer = "  lbmanager plan --max-removals 20%%")
     static class Plan extends Subcommand {
@@ -158,10 +158,10 @@ class LbManager extends Tool {
             header = "Prints the desired and the registered members, and their health.",
             exitCodeList = {
                 "0:success",
-                "64, 65:invalid option; malformed key",
+                "64, 65:invalid option; without --from, a malformed key",
                 "69, 75:AWS, etcd or the --from URL is unreachable; throttled",
                 "70:internal error",
-                "77, 78:access denied; a load balancer is missing, or invalid configuration"
+                "77, 78:access denied; invalid configuration; without --from, a missing load balancer"
             },
             footer = "  lbmanager status --from http://127.0.0.1:9102")
     static class Status extends Subcommand {
@@ -195,9 +195,9 @@ class LbManager extends Tool {
             name = "announce",
             header = "Keeps KEY in etcd under a lease until it is stopped.",
             exitCodeList = {
-                "0:stopped by a signal",
+                "0:stopped by a signal, or --dry-run succeeded",
                 "64:invalid option or KEY",
-                "69, 75:etcd, AWS or the metadata service is unreachable, or a deadline passed",
+                "69, 75:AWS or the metadata service is unreachable; the key could not be deleted",
                 "70:internal error",
                 "77, 78:access denied; invalid configuration"
             },

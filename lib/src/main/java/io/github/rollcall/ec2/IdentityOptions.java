@@ -29,7 +29,7 @@ public final class IdentityOptions extends OptionGroup {
     @Option(
             names = "--private-ip",
             paramLabel = "ADDRESS",
-            description = "This instance's private IP address (default: from the metadata" + " service).")
+            description = "This instance's private IP address (default: from the metadata service).")
     void setPrivateIp(String text) {
         privateIp = IpAddress.canonical(text.strip());
         check(privateIp != null, "--private-ip is '" + text + "': expected an IPv4 or IPv6 address");
