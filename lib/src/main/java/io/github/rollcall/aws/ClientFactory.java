@@ -24,6 +24,12 @@ final class ClientFactory {
     /** An attempt may take this much longer than the timeout. An instance without CPU credits needs seconds for TLS. */
     private static final Duration OWN_WORK = Duration.ofSeconds(10);
 
+    /**
+     * Assembling a large object takes S3 longer than a usual call, and repeating that request fails if the first one has succeeded.
+     * This is the read timeout of the AWS CLI.
+     */
+    private static final int MULTIPART_READ_MILLIS = 60_000;
+
     private final AwsClients.Settings settings;
     private final AwsConfiguration configuration;
     private final ProxyVariables proxies;
@@ -103,10 +109,14 @@ final class ClientFactory {
             HttpURLConnection connection = proxies.open(url);
             int millis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
             connection.setConnectTimeout(millis);
-            connection.setReadTimeout(millis);
+            connection.setReadTimeout(isMultipartUpload(url) ? Math.max(millis, MULTIPART_READ_MILLIS) : millis);
             return connection;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static boolean isMultipartUpload(URI url) {
+        return url.getRawQuery() != null && url.getRawQuery().contains("uploadId=");
     }
 }

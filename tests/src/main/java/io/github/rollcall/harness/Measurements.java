@@ -43,7 +43,8 @@ public final class Measurements {
 
     /** Runs a command to its end, which has to be 0, and adds its wall time, CPU time, and memory at its peak. */
     public void addRun(String contestant, ToolRunner command) {
-        Run run = command.under("python3", "-c", WAIT4).run();
+        Run run = command.under("python3", "-c", WAIT4).start();
+        run.exit(ToolRunner.LONG_PATIENCE);
         String[] said = run.out().strip().split(" ");
         if (said.length != 4 || !said[3].equals("0")) {
             throw new IllegalStateException(run.toString());
