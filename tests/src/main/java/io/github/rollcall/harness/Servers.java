@@ -29,8 +29,8 @@ public final class Servers {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
     }
 
-    private static final Path CACHE = Path.of(Objects.requireNonNullElse(
-                    System.getenv("XDG_CACHE_HOME"), System.getProperty("user.home") + "/.cache"))
+    private static final Path CACHE = Path.of(
+                    Objects.requireNonNullElse(System.getenv("XDG_CACHE_HOME"), home() + "/.cache"))
             .resolve("rollcall");
 
     private static final Path NEWEST = CACHE.resolve("debian-testing");
@@ -41,6 +41,11 @@ public final class Servers {
 
     private Servers() {}
 
+    /** Returns the home directory as the shell scripts see it. Java's own property ignores the variable HOME. */
+    private static String home() {
+        return Objects.requireNonNullElse(System.getenv("HOME"), System.getProperty("user.home"));
+    }
+
     /** Where tests/servers puts what it has fetched. */
     public static Path cache() {
         return CACHE;
@@ -48,8 +53,7 @@ public final class Servers {
 
     /** The local Maven repository, in which ./jbang installs the library. */
     public static Path repository() {
-        return Path.of(Objects.requireNonNullElse(
-                System.getenv("JBANG_REPO"), System.getProperty("user.home") + "/.m2/repository"));
+        return Path.of(Objects.requireNonNullElse(System.getenv("JBANG_REPO"), home() + "/.m2/repository"));
     }
 
     /** From now on what servers write goes into this folder, not into one for temporary files. */
