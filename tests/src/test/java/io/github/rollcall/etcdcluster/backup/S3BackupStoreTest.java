@@ -151,6 +151,15 @@ class S3BackupStoreTest {
     }
 
     @Test
+    void aBackupWithoutAQuorumIsListedAndCanBeFound() {
+        String name = NAME.replace(".db", "_noquorum.db");
+        put("etcd/" + name, new byte[1]);
+
+        assertThat(store.list()).extracting(Backup::name).containsExactly(name);
+        assertThat(store.find(name).map(Backup::revision)).contains(7L);
+    }
+
+    @Test
     void aFailedListingIsNeverAnEmptyOne() {
         try (AwsProxy proxy = AwsProxy.before(moto)) {
             BackupStore proxied = store(proxy.url(), null);
