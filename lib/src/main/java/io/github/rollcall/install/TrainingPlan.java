@@ -29,8 +29,8 @@ record TrainingPlan(List<String> usual, List<String> seldom) {
             "/lbManager/alb/us-east-1/api/multiple/i-0b0b0b0b0b0b0b0b0");
 
     /**
-     * One line of each plan takes its keys and its endpoint from the environment and reads a configuration file. The other lines use
-     * the instance role and {@code --endpoint-url}.
+     * A line with this prefix takes its AWS keys and its endpoint from the environment, and reads a configuration file. The other
+     * lines use the instance role and {@code --endpoint-url}.
      */
     private static final String WITH_VARIABLES =
             "AWS_ACCESS_KEY_ID=training AWS_SECRET_ACCESS_KEY=training AWS_CONFIG_FILE=/dev/null ";

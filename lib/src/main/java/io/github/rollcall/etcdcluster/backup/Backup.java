@@ -54,7 +54,7 @@ public record Backup(
     /**
      * Returns the backup with the most recent data, or empty if there are no backups. This is normally the newest backup. However,
      * members without a quorum take their final backups at the same time, and a member that is behind can be the last to start.
-     * Such a backup gives way to one with a higher revision that the same cluster took shortly before.
+     * In that case, the result is the highest revision among the recent backups of the same cluster.
      */
     public static Optional<Backup> latest(List<Backup> backups) {
         return backups.stream().min(NEWEST_FIRST).map(newest -> newest.mostAdvancedOf(backups));
