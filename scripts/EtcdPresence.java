@@ -18,8 +18,8 @@
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 // Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
-//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
-//DEPS io.github.rollcall:rollcall:0.3.0
+//DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
+//DEPS io.github.rollcall:rollcall:0.4.0
 //DEPS io.etcd:jetcd-core
 //DEPS com.github.docker-java:docker-java-core
 //DEPS com.github.docker-java:docker-java-transport-zerodep

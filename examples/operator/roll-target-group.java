@@ -3,8 +3,8 @@
 //JAVA 17+
 //COMPILE_OPTIONS --release 17
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
-//DEPS io.github.rollcall:rollcall:0.3.0
+//DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
+//DEPS io.github.rollcall:rollcall:0.4.0
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:sts
 //DEPS software.amazon.awssdk:url-connection-client

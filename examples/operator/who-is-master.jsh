@@ -2,8 +2,8 @@
 // Who is master right now, as clustercron sees it: examples/operator/who-is-master.jsh LOAD_BALANCER...
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-//DEPS io.github.rollcall:rollcall-parent:0.3.0@pom
-//DEPS io.github.rollcall:rollcall:0.3.0
+//DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
+//DEPS io.github.rollcall:rollcall:0.4.0
 //DEPS software.amazon.awssdk:elasticloadbalancing
 //DEPS software.amazon.awssdk:sts
 //DEPS software.amazon.awssdk:url-connection-client
