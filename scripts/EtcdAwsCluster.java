@@ -1,26 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
-// The serial collector needs the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Netty's buffer pools would only cost memory.
-// Netty's flight recorder events would slow down the start.
-// The heap starts small and is limited, because the default sizes grow with the memory of the host.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms8m -Xmx64m
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
-//RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
-// Only the optimizing compiler uses the processor's SHA and AES instructions, which large backups need.
-// It costs CPU time at startup, so it is held back for everything except the digest and the TLS cipher.
-// Without CompileCommand=quiet, the JVM would print these settings on stdout.
-//RUNTIME_OPTIONS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000
-//RUNTIME_OPTIONS -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000 -XX:CompileCommand=quiet
-//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::engineUpdate,0.0002
-//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.0002
-//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0002
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
-//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
 //DEPS io.github.rollcall:rollcall:0.4.0
 //DEPS software.amazon.awssdk:autoscaling
@@ -239,3 +218,26 @@ class EtcdAwsCluster extends Tool {
         return new EtcdClusterService(cluster, etcd, me, groups, wait, shutdown);
     }
 }
+
+// The following lines tune the JVM. JBang reads its directives anywhere in the file.
+// The serial collector needs the least memory and CPU time.
+// CompileThresholdScaling avoids compiling code that runs only at startup.
+// The reflection properties avoid generating classes at startup.
+// Netty's buffer pools would only cost memory.
+// Netty's flight recorder events would slow down the start.
+// The heap starts small and is limited, because the default sizes grow with the memory of the host.
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms8m -Xmx64m
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
+//RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
+// Only the optimizing compiler uses the processor's SHA and AES instructions, which large backups need.
+// It costs CPU time at startup, so it is held back for everything except the digest and the TLS cipher.
+// Without CompileCommand=quiet, the JVM would print these settings on stdout.
+//RUNTIME_OPTIONS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000
+//RUNTIME_OPTIONS -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000 -XX:CompileCommand=quiet
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::engineUpdate,0.0002
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.0002
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0002
+// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
+//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
+//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

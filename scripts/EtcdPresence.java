@@ -1,23 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
-// The serial collector and the first-tier compiler need the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Netty's buffer pools would only cost memory.
-// Netty's flight recorder events would slow down the start.
-// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
-// Allowing native access avoids warnings on JDK 24 and later.
-// The heap starts small, because the default size grows with the memory of the host.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
-//RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false
-//RUNTIME_OPTIONS -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED
-//RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled
-//RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=30000
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
-//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
 //DEPS io.github.rollcall:rollcall:0.4.0
 //DEPS io.etcd:jetcd-core
@@ -106,3 +88,23 @@ class EtcdPresence extends Tool {
                 .run();
     }
 }
+
+// The following lines tune the JVM. JBang reads its directives anywhere in the file.
+// The serial collector and the first-tier compiler need the least memory and CPU time.
+// CompileThresholdScaling avoids compiling code that runs only at startup.
+// The reflection properties avoid generating classes at startup.
+// Netty's buffer pools would only cost memory.
+// Netty's flight recorder events would slow down the start.
+// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
+// Allowing native access avoids warnings on JDK 24 and later.
+// The heap starts small, because the default size grows with the memory of the host.
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
+//RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false
+//RUNTIME_OPTIONS -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED
+//RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled
+//RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=30000
+// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
+//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
+//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

@@ -1,23 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
-// The serial collector and the first-tier compiler need the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Netty's flight recorder events would slow down the start.
-// A young generation of 24 MiB holds the garbage of a resync, which would otherwise fill the old generation.
-// The free ratios shrink the heap after a peak.
-// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
-// Allowing native access avoids warnings on JDK 24 and later.
-// The heap may use 60% of the memory, because the default of 25% holds too few keys on a small host.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn24m
-//RUNTIME_OPTIONS -XX:MaxRAMPercentage=60
-//RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
-//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
-//RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
-//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
-//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
 //DEPS io.github.rollcall:rollcall:0.4.0
 //DEPS software.amazon.awssdk:autoscaling
@@ -317,3 +299,23 @@ class LbManager extends Tool {
         }
     }
 }
+
+// The following lines tune the JVM. JBang reads its directives anywhere in the file.
+// The serial collector and the first-tier compiler need the least memory and CPU time.
+// CompileThresholdScaling avoids compiling code that runs only at startup.
+// The reflection properties avoid generating classes at startup.
+// Netty's flight recorder events would slow down the start.
+// A young generation of 24 MiB holds the garbage of a resync, which would otherwise fill the old generation.
+// The free ratios shrink the heap after a peak.
+// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
+// Allowing native access avoids warnings on JDK 24 and later.
+// The heap may use 60% of the memory, because the default of 25% holds too few keys on a small host.
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn24m
+//RUNTIME_OPTIONS -XX:MaxRAMPercentage=60
+//RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
+//RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
+//RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
+// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
+//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
+//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
