@@ -1,0 +1,29 @@
+package io.github.rollcall.harness;
+
+import java.util.Locale;
+
+/** The part of the test suite that runs. {@code tests/run} sets it in the system property {@code rollcall.tier}. */
+public enum Tier {
+    /** The checks of new code, and the tests that start no server. */
+    QUICK,
+    /** Every test that does not have the tag {@link #LONG}. Campaigns run in their short form. */
+    DEFAULT,
+    /** Every test. Campaigns run in their long form. */
+    ALL;
+
+    /** The tag of a test that runs only with {@code tests/run --all}. */
+    public static final String LONG = "long";
+
+    /** The tag of a test that starts no server but takes too long for {@code tests/run --quick}. */
+    public static final String SLOW = "slow";
+
+    /** Returns the tier of this run. */
+    public static Tier current() {
+        return valueOf(System.getProperty("rollcall.tier", "default").toUpperCase(Locale.ROOT));
+    }
+
+    /** Returns the size of a campaign, such as its number of seeds or steps, in this run. */
+    public static int size(int shortForm, int longForm) {
+        return current() == ALL ? longForm : shortForm;
+    }
+}
