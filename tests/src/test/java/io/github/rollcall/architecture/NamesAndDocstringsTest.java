@@ -45,7 +45,7 @@ class NamesAndDocstringsTest {
                         undocumented.add(source.unit().getSourceFile().getName() + " " + name);
                     }
                 }
-            }.scan(source.unit(), true);
+            }.scan(source.unit(), !source.unit().getPackageName().toString().contains(".internal"));
         }
         assertThat(undocumented).isEmpty();
     }

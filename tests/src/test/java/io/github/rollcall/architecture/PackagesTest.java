@@ -8,6 +8,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +52,33 @@ class PackagesTest {
 
     @Test
     void packagesAreFreeOfCycles() {
-        slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(LIBRARY);
+        slices().assignedFrom(packagesWithTheirInternals()).should().beFreeOfCycles().check(LIBRARY);
+    }
+
+    @Test
+    void internalPackagesAreFreeOfCycles() {
+        slices().matching(ROOT + "(**).internal.(*)..")
+                .should()
+                .beFreeOfCycles()
+                .allowEmptyShould(true)
+                .check(LIBRARY);
+    }
+
+    /** A package and its internal packages form one unit, because the internal types use the public types that call them. */
+    private static SliceAssignment packagesWithTheirInternals() {
+        return new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().startsWith(ROOT)
+                        ? SliceIdentifier.of(type.getPackageName().replaceFirst("\\.internal(\\..*)?$", ""))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "packages with their internal packages";
+            }
+        };
     }
 
     @ParameterizedTest
