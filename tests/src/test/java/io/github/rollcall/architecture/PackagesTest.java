@@ -52,7 +52,10 @@ class PackagesTest {
 
     @Test
     void packagesAreFreeOfCycles() {
-        slices().assignedFrom(packagesWithTheirInternals()).should().beFreeOfCycles().check(LIBRARY);
+        slices().assignedFrom(packagesWithTheirInternals())
+                .should()
+                .beFreeOfCycles()
+                .check(LIBRARY);
     }
 
     @Test
