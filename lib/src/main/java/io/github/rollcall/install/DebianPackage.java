@@ -1,5 +1,6 @@
 package io.github.rollcall.install;
 
+import io.github.rollcall.install.internal.bundle.PackageContact;
 import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.nio.file.Files;

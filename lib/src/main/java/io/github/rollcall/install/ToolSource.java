@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.github.rollcall.install.internal.catalog.Catalog;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.TreeSet;
  */
 record ToolSource(String jbang, String suffix, Path checkout) {
     /** The catalog in a checkout, and in what is published. */
-    static final String CATALOG = "jbang-catalog.json";
+    static final String CATALOG = Catalog.FILE;
     /** Aliases that are no tools. */
     private static final List<String> HELPERS = List.of("install", "demo", "publish");
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.install.internal.bundle.MavenArtifact;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

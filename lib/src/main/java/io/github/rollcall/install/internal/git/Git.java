@@ -1,5 +1,6 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.git;
 
+import io.github.rollcall.tool.CallerEnvironment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs the {@code git} command in one folder, with the caller's credentials and settings. */
 @NullMarked
-final class Git {
+public final class Git {
     /** These variables are set in a git hook, and would direct the commands to another repository. */
     private static final List<String> REPOSITORY_VARIABLES = List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE");
 
     private final Path folder;
 
-    Git(Path folder) {
+    public Git(Path folder) {
         this.folder = folder;
     }
 
@@ -26,12 +27,13 @@ final class Git {
      *
      * @throws IOException if git is not installed or fails; the message has git's reason, without credentials
      */
-    String run(String... arguments) throws IOException, InterruptedException {
+    public String run(String... arguments) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of("git", "-C", folder.toString()));
         line.addAll(List.of(arguments));
         Path errors = Files.createTempFile("rollcall-git", ".log");
         try {
-            ProcessBuilder builder = Program.inCallerEnvironment(line).redirectError(errors.toFile());
+            ProcessBuilder builder = new ProcessBuilder(line).redirectError(errors.toFile());
+            CallerEnvironment.restore(builder.environment());
             REPOSITORY_VARIABLES.forEach(builder.environment()::remove);
             Process git = builder.start();
             git.getOutputStream().close();
@@ -46,7 +48,7 @@ final class Git {
     }
 
     /** Runs git and returns its output without surrounding white space, or nothing if git fails or prints nothing. */
-    Optional<String> query(String... arguments) throws InterruptedException {
+    public Optional<String> query(String... arguments) throws InterruptedException {
         try {
             return Optional.of(run(arguments).strip()).filter(output -> !output.isEmpty());
         } catch (IOException unavailable) {

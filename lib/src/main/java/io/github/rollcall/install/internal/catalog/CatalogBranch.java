@@ -1,5 +1,7 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.catalog;
 
+import io.github.rollcall.install.internal.git.Git;
+import io.github.rollcall.install.internal.git.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A working copy of the git branch that a catalog is published to. The branch is only ever extended, never rewritten. */
 @NullMarked
-final class CatalogBranch {
+public final class CatalogBranch {
     private final GitRemote remote;
     private final String ref;
     private final Git git;
@@ -27,7 +29,7 @@ final class CatalogBranch {
      *
      * @throws RollcallException with {@link ExitCode#CONFIG} if publishing would overwrite another catalog or the sources
      */
-    static CatalogBranch checkOut(GitRemote remote, String branch, Path folder)
+    public static CatalogBranch checkOut(GitRemote remote, String branch, Path folder)
             throws IOException, InterruptedException {
         CatalogBranch copy = new CatalogBranch(remote, branch, folder);
         copy.git.run("init", "--quiet");
@@ -39,7 +41,7 @@ final class CatalogBranch {
         }
         boolean isPublication =
                 Files.exists(folder.resolve("SHA256SUMS")) && Files.isDirectory(folder.resolve("maven"));
-        for (String file : List.of(ToolSource.CATALOG, "pom.xml", "scripts")) {
+        for (String file : List.of(Catalog.FILE, "pom.xml", "scripts")) {
             if (!isPublication && Files.exists(folder.resolve(file))) {
                 throw new RollcallException(
                         ExitCode.CONFIG,
@@ -56,7 +58,7 @@ final class CatalogBranch {
      * @param checkout the checkout whose git identity signs the commit
      * @return false if the branch already had these files
      */
-    boolean push(String message, Path checkout) throws IOException, InterruptedException {
+    public boolean push(String message, Path checkout) throws IOException, InterruptedException {
         // A global ignore file often lists *.jar.
         git.run("add", "--all", "--force");
         if (git.run("status", "--porcelain").isBlank()) {

@@ -1,4 +1,4 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.catalog;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -8,7 +8,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** A JBang catalog that is being prepared for publication. */
 @NullMarked
-final class Catalog {
+public final class Catalog {
+    /** The file name of a catalog. */
+    public static final String FILE = "jbang-catalog.json";
+
     private static final List<String> CHECKOUT_ONLY = List.of("demo", "publish");
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
@@ -16,45 +19,45 @@ final class Catalog {
     private final JsonObject json;
     private final JsonObject aliases;
 
-    Catalog(JsonObject json) {
+    public Catalog(JsonObject json) {
         this.json = json;
         this.aliases = json.getAsJsonObject("aliases");
     }
 
     /** Returns the aliases that work without a checkout. */
-    List<String> names() {
+    public List<String> names() {
         return aliases.keySet().stream()
                 .filter(name -> !CHECKOUT_ONLY.contains(name))
                 .toList();
     }
 
-    String script(String name) {
+    public String script(String name) {
         return aliases.getAsJsonObject(name).get("script-ref").getAsString();
     }
 
-    String description(String name) {
+    public String description(String name) {
         return aliases.getAsJsonObject(name).get("description").getAsString();
     }
 
-    void add(String name, String script) {
+    public void add(String name, String script) {
         JsonObject alias = new JsonObject();
         alias.addProperty("script-ref", script);
         aliases.add(name, alias);
     }
 
-    void removeCheckoutOnlyAliases() {
+    public void removeCheckoutOnlyAliases() {
         CHECKOUT_ONLY.forEach(aliases::remove);
     }
 
     /** Makes the aliases search a publication first, so that an artifact of the same name on Maven Central is never used. */
-    void useRepositoryOf(String url) {
+    public void useRepositoryOf(String url) {
         for (String name : names()) {
             aliases.getAsJsonObject(name)
                     .add("repositories", GSON.toJsonTree(List.of("rollcall=" + url + "/maven", "central")));
         }
     }
 
-    String json() {
+    public String json() {
         return GSON.toJson(json) + "\n";
     }
 }

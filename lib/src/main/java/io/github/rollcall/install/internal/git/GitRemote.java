@@ -1,4 +1,4 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.git;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param url the address as git accepts it; it may contain credentials, which {@link #toString()} omits
  */
 @NullMarked
-record GitRemote(String url) {
+public record GitRemote(String url) {
     /** For each host that JBang knows, the address of a branch's files. The arguments are the repository and the branch. */
     private static final Map<String, String> RAW_FILES = Map.of(
             "github.com", "https://raw.githubusercontent.com/%s/%s",
@@ -32,7 +32,7 @@ record GitRemote(String url) {
      *
      * @param option the option that gave the address, for the error message
      */
-    static GitRemote of(String option, String address) {
+    public static GitRemote of(String option, String address) {
         if (address.isBlank() || address.startsWith("-") || address.chars().anyMatch(Character::isISOControl)) {
             throw new RollcallException(
                     ExitCode.USAGE,
@@ -43,7 +43,7 @@ record GitRemote(String url) {
     }
 
     /** Returns the remote of a checkout that has this name, such as {@code origin}. */
-    static Optional<GitRemote> named(Path checkout, String name) throws InterruptedException {
+    public static Optional<GitRemote> named(Path checkout, String name) throws InterruptedException {
         return new Git(checkout)
                 .query("remote", "get-url", "--push", "--", name)
                 .map(GitRemote::new);
@@ -54,7 +54,7 @@ record GitRemote(String url) {
      *
      * @param option the option that gave the name, for the error message
      */
-    static void requireRef(String option, String ref) {
+    public static void requireRef(String option, String ref) {
         if (!ref.matches("\\w[\\w.+/-]{0,254}") || ref.contains("..")) {
             throw new RollcallException(
                     ExitCode.USAGE,
@@ -63,7 +63,7 @@ record GitRemote(String url) {
     }
 
     /** Returns the repository's web page, if the address is an HTTPS URL or is on a well-known host. */
-    Optional<String> webPage() {
+    public Optional<String> webPage() {
         if (url.startsWith("https://")) {
             return Optional.of(trimmed(withoutCredentials(url)));
         }
@@ -71,7 +71,7 @@ record GitRemote(String url) {
     }
 
     /** Returns the URL at which a well-known host serves the files of a branch. */
-    Optional<String> filesOf(String branch) {
+    public Optional<String> filesOf(String branch) {
         return onKnownHost().flatMap(address -> Optional.ofNullable(RAW_FILES.get(address.group(1)))
                 .map(format -> format.formatted(trimmed(address.group(2)), branch)));
     }
@@ -86,7 +86,7 @@ record GitRemote(String url) {
     }
 
     /** Removes the user and the password or token from every URL in a text. */
-    static String withoutCredentials(String text) {
+    public static String withoutCredentials(String text) {
         return text.replaceAll("://[^/\\s]*@", "://");
     }
 

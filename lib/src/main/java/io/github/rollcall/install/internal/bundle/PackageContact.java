@@ -1,5 +1,7 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.bundle;
 
+import io.github.rollcall.install.internal.git.Git;
+import io.github.rollcall.install.internal.git.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
@@ -16,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param homepage a URL, or null if unknown
  */
 @NullMarked
-record PackageContact(@Nullable String maintainer, @Nullable String homepage) {
-    static final PackageContact UNKNOWN = new PackageContact(null, null);
+public record PackageContact(@Nullable String maintainer, @Nullable String homepage) {
+    public static final PackageContact UNKNOWN = new PackageContact(null, null);
 
-    PackageContact {
+    public PackageContact {
         if (maintainer != null && !isMaintainer(maintainer)) {
             throw new RollcallException(
                     ExitCode.USAGE, "--maintainer is " + Printable.quote(maintainer) + ": expected 'NAME <EMAIL>'");
@@ -31,7 +33,7 @@ record PackageContact(@Nullable String maintainer, @Nullable String homepage) {
     }
 
     /** Takes the missing values from a checkout's git identity and its remote {@code origin}. */
-    PackageContact completedFrom(Path checkout) throws InterruptedException {
+    public PackageContact completedFrom(Path checkout) throws InterruptedException {
         Git git = new Git(checkout);
         Optional<String> email = git.query("config", "user.email");
         Optional<String> identity = git.query("config", "user.name")
@@ -45,7 +47,7 @@ record PackageContact(@Nullable String maintainer, @Nullable String homepage) {
     }
 
     /** Returns the lines for the control file. dpkg requires a maintainer, so that field is always present. */
-    String controlFields() {
+    public String controlFields() {
         if (maintainer == null) {
             Log.of("bundle").warn("the package names no maintainer; set one with --maintainer");
         }

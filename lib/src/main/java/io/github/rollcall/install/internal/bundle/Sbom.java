@@ -1,4 +1,4 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.bundle;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A bundle's software bill of materials, as CycloneDX 1.5 JSON. It has no timestamp, so equal bundles have equal bills. */
 @NullMarked
-final class Sbom {
+public final class Sbom {
     private Sbom() {}
 
     /**
@@ -20,7 +20,8 @@ final class Sbom {
      *
      * @param jars the folder with the bundle's copies of the libraries, whose checksums are listed
      */
-    static String json(String tool, String version, List<MavenArtifact> libraries, Path jars) throws IOException {
+    public static String json(String tool, String version, List<MavenArtifact> libraries, Path jars)
+            throws IOException {
         JsonObject runtime =
                 component("platform", "java-runtime", Runtime.version().toString());
         runtime.addProperty("publisher", System.getProperty("java.vendor"));

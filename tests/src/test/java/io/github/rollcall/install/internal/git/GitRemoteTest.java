@@ -1,7 +1,8 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.install.GitInstallation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,28 +1,28 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.training;
 
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The command lines that a tool is trained with. Words are separated by single spaces, and {@link TrainingProcess} replaces the
+ * The command lines that a tool is trained with. Words are separated by single spaces, and {@code TrainingProcess} replaces the
  * placeholders. Only the last line of a list may start a daemon.
  *
  * @param usual what most starts of the tool do
  * @param seldom what needs many classes that a usual start must not pay for
  */
 @NullMarked
-record TrainingPlan(List<String> usual, List<String> seldom) {
-    /** The address of {@link CannedAnswers}. */
-    static final String ANSWERS = "{answers}";
+public record TrainingPlan(List<String> usual, List<String> seldom) {
+    /** The address of {@code CannedAnswers}. */
+    public static final String ANSWERS = "{answers}";
     /** The client URL of the stand-in for etcd. */
-    static final String ETCD = "{etcd}";
+    public static final String ETCD = "{etcd}";
     /** Two ports on loopback that refuse connections, as those of an etcd that has not started do. */
-    static final String CLIENT_PORT = "{client-port}";
+    public static final String CLIENT_PORT = "{client-port}";
 
-    static final String PEER_PORT = "{peer-port}";
+    public static final String PEER_PORT = "{peer-port}";
 
     /** The keys in the stand-in for etcd. The canned load balancers have the first instance, but not the second. */
-    static final List<String> KEYS = List.of(
+    public static final List<String> KEYS = List.of(
             "/lbManager/elb/us-east-1/web/multiple/i-0a0a0a0a0a0a0a0a0",
             "/lbManager/elb/us-east-1/web/multiple/i-0b0b0b0b0b0b0b0b0",
             "/lbManager/alb/us-east-1/api/multiple/i-0a0a0a0a0a0a0a0a0",
@@ -35,7 +35,7 @@ record TrainingPlan(List<String> usual, List<String> seldom) {
     private static final String WITH_VARIABLES =
             "AWS_ACCESS_KEY_ID=training AWS_SECRET_ACCESS_KEY=training AWS_CONFIG_FILE=/dev/null ";
 
-    static TrainingPlan of(String tool) {
+    public static TrainingPlan of(String tool) {
         String aws = " --endpoint-url http://" + ANSWERS;
         String etcd = " --endpoints " + ETCD;
         String http = " --http 127.0.0.1:0";

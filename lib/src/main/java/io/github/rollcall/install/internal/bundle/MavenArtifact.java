@@ -1,4 +1,4 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.bundle;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.xml.sax.helpers.DefaultHandler;
  * @param jar the file in the repository
  */
 @NullMarked
-record MavenArtifact(String group, String name, String version, List<Licence> licences, Path jar) {
+public record MavenArtifact(String group, String name, String version, List<Licence> licences, Path jar) {
     /** This limit ends a chain of parent POMs that is circular. */
     private static final int MAX_PARENTS = 20;
 
@@ -31,10 +31,10 @@ record MavenArtifact(String group, String name, String version, List<Licence> li
      *
      * @param url the address of the text, or an empty string
      */
-    record Licence(String name, String url) {}
+    public record Licence(String name, String url) {}
 
     /** Reads the POM beside a jar. The result is empty for a jar that is not in a Maven repository, such as a script's jar. */
-    static Optional<MavenArtifact> of(Path jar) throws IOException {
+    public static Optional<MavenArtifact> of(Path jar) throws IOException {
         int depth = jar.getNameCount();
         if (depth < 4) {
             return Optional.empty();
@@ -55,12 +55,12 @@ record MavenArtifact(String group, String name, String version, List<Licence> li
     }
 
     /** Returns the Maven coordinates. */
-    String coordinates() {
+    public String coordinates() {
         return group + ":" + name + ":" + version;
     }
 
     /** Returns the package URL, by which vulnerability scanners identify the artifact. */
-    String packageUrl() {
+    public String packageUrl() {
         return "pkg:maven/" + group + "/" + name + "@" + version;
     }
 

@@ -1,5 +1,7 @@
-package io.github.rollcall.install;
+package io.github.rollcall.install.internal.catalog;
 
+import io.github.rollcall.install.internal.git.Git;
+import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.Log;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,17 +13,17 @@ import org.jspecify.annotations.NullMarked;
 
 /** The earlier releases that a checkout lists in {@code lib/releases}. Their scripts require their own library version. */
 @NullMarked
-final class EarlierReleases {
+public final class EarlierReleases {
     /** A released version and its commit. */
-    record Release(String version, String commit) {}
+    public record Release(String version, String commit) {}
 
     private final Path checkout;
 
-    EarlierReleases(Path checkout) {
+    public EarlierReleases(Path checkout) {
         this.checkout = checkout;
     }
 
-    List<Release> list() throws IOException {
+    public List<Release> list() throws IOException {
         Path file = checkout.resolve("lib/releases");
         if (!Files.exists(file)) {
             return List.of();
@@ -34,9 +36,9 @@ final class EarlierReleases {
     }
 
     /** Builds the libraries that a Maven repository lacks. A failure is only a warning, because the current tools still work. */
-    void install(Path repository) throws IOException, InterruptedException {
-        ProcessBuilder jbang = Program.inCallerEnvironment(List.of(checkout + "/jbang", "--install-releases"))
-                .inheritIO();
+    public void install(Path repository) throws IOException, InterruptedException {
+        ProcessBuilder jbang = new ProcessBuilder(checkout + "/jbang", "--install-releases").inheritIO();
+        CallerEnvironment.restore(jbang.environment());
         jbang.environment().put("JBANG_REPO", repository.toString());
         if (jbang.start().waitFor() != 0) {
             Log.of("publish").warn("cannot build the earlier releases; their scripts may not run from this catalog");
@@ -44,16 +46,10 @@ final class EarlierReleases {
     }
 
     /** Returns a release's catalog, tools and operator scripts by path. The result is empty without git history. */
-    Map<String, String> files(Release release) throws IOException, InterruptedException {
+    public Map<String, String> files(Release release) throws IOException, InterruptedException {
         Git git = new Git(checkout);
         String names = git.query(
-                        "ls-tree",
-                        "-r",
-                        "--name-only",
-                        release.commit(),
-                        ToolSource.CATALOG,
-                        "scripts",
-                        "examples/operator")
+                        "ls-tree", "-r", "--name-only", release.commit(), Catalog.FILE, "scripts", "examples/operator")
                 .orElse("");
         Map<String, String> files = new TreeMap<>();
         for (String name : names.lines().toList()) {

@@ -1,0 +1,2 @@
+/** Installs, bundles and publishes the tools. */
+package io.github.rollcall.install;
