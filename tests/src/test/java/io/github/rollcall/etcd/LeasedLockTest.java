@@ -1,0 +1,54 @@
+package io.github.rollcall.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.etcd.internal.lock.LeasedLock;
+import io.github.rollcall.etcd.internal.lock.LeasedLock.Acquired;
+import io.github.rollcall.etcd.internal.lock.LeasedLock.HeldBy;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class LeasedLockTest extends EtcdScene {
+    private static final String KEY = "/lock";
+    private static final Duration LONG = Duration.ofMinutes(10);
+
+    private final EtcdConnection etcd = connect(Duration.ofSeconds(60), etcd().url());
+
+    private boolean canWrite(LeasedLock lock) {
+        return lock.fence(etcd.transaction()).put("/data", "x").commit().succeeded();
+    }
+
+    @Test
+    void hasOneHolderAndFencesThePreviousOne() {
+        LeasedLock first = new LeasedLock(etcd, KEY, "first", LONG);
+        LeasedLock second = new LeasedLock(etcd, KEY, "second", LONG);
+
+        assertThat(first.tryAcquire()).isEqualTo(new Acquired());
+        assertThat(first.tryAcquire()).isEqualTo(new Acquired());
+        assertThat(second.tryAcquire()).isEqualTo(new HeldBy("first"));
+        assertThat(second.isHeld()).isFalse();
+        assertThat(canWrite(first)).isTrue();
+        assertThat(canWrite(second)).isFalse();
+
+        assertThat(second.tryAcquire("first"::equals)).isEqualTo(new Acquired());
+        assertThat(canWrite(first)).isFalse();
+        first.release();
+        assertThat(first.currentHolder()).contains("second");
+
+        second.release();
+        assertThat(etcd.get(KEY)).isEmpty();
+    }
+
+    @Test
+    void isAcquiredAgainAfterItsLeaseWasLost() {
+        LeasedLock lock = new LeasedLock(etcd, KEY, "first", Duration.ofSeconds(6));
+        lock.tryAcquire();
+        etcd.get(KEY).ifPresent(entry -> Lease.revoke(etcd, entry.lease()));
+
+        lock.keepRenewed(outcome -> {});
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> lock.isHeld() && canWrite(lock));
+        lock.release();
+    }
+}
