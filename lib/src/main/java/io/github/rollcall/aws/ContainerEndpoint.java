@@ -1,13 +1,14 @@
 package io.github.rollcall.aws;
 
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
+import io.github.rollcall.tool.internal.http.HttpCall;
+import io.github.rollcall.tool.internal.http.HttpReply;
+import io.github.rollcall.tool.internal.http.HttpUrls;
+import io.github.rollcall.tool.internal.http.ResponseTooLargeException;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,71 +22,49 @@ final class ContainerEndpoint {
     private static final Pattern LOCAL_HOST =
             Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[::1\\]|169\\.254\\.170\\.(2|23)|\\[fd00:ec2::23\\]");
 
-    private static final RetryPolicies BACKOFF = new RetryPolicies(Duration.ofMillis(200), Duration.ofSeconds(1));
+    private static final Duration FIRST_DELAY = Duration.ofMillis(200);
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(1);
     private static final Duration RETRY_TIME = Duration.ofSeconds(3);
 
     private final CredentialSource.Container source;
-    private final int timeoutMillis;
+    private final Duration timeout;
 
     ContainerEndpoint(CredentialSource.Container source, Duration timeout) {
         this.source = source;
-        timeoutMillis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+        this.timeout = timeout;
     }
 
     /** Retries transient failures with backoff for a few seconds. */
     ExpiringCredentials credentials() {
         URI url = source.url();
         if (!"https".equals(url.getScheme())
-                && !LOCAL_HOST.matcher(url.getHost()).matches()) {
+                && !LOCAL_HOST.matcher(HttpUrls.host(url)).matches()) {
             throw failure(
                     ExitCode.CONFIG, "must use https, a loopback address, or the address of the ECS or EKS agent");
         }
-        long start = System.nanoTime();
-        for (int failures = 1; ; failures++) {
-            try {
-                return request();
-            } catch (RollcallException e) {
-                if (!e.isTransient() || System.nanoTime() - start >= RETRY_TIME.toNanos()) {
-                    throw e;
-                }
-                try {
-                    Thread.sleep(BACKOFF.delay(failures).toMillis());
-                } catch (InterruptedException interrupted) {
-                    Thread.currentThread().interrupt();
-                    throw e;
-                }
-            }
-        }
+        return Retry.withBackoff(FIRST_DELAY, LONGEST_DELAY).within(RETRY_TIME).get(this::request);
     }
 
     private ExpiringCredentials request() {
-        Optional<String> token = token();
+        HttpCall call = HttpCall.get(source.url(), timeout).sizeLimit(ExpiringCredentials.LARGEST_DOCUMENT);
+        token().ifPresent(value -> call.header("Authorization", value));
         try {
-            HttpURLConnection http = (HttpURLConnection) source.url().toURL().openConnection(Proxy.NO_PROXY);
-            try {
-                http.setInstanceFollowRedirects(false);
-                http.setConnectTimeout(timeoutMillis);
-                http.setReadTimeout(timeoutMillis);
-                token.ifPresent(value -> http.setRequestProperty("Authorization", value));
-                return response(http);
-            } finally {
-                http.disconnect();
-            }
+            return credentialsIn(call.send());
+        } catch (ResponseTooLargeException e) {
+            throw failure(ExitCode.UNAVAILABLE, "returned a malformed response");
         } catch (IOException e) {
             throw failure(ExitCode.UNAVAILABLE, "is unreachable: " + RollcallException.reason(e));
         }
     }
 
-    private ExpiringCredentials response(HttpURLConnection http) throws IOException {
-        int status = http.getResponseCode();
+    private ExpiringCredentials credentialsIn(HttpReply reply) {
+        int status = reply.status();
         if (status != 200) {
             boolean isRefusal = status >= 400 && status < 500 && status != 408 && status != 429;
             throw failure(isRefusal ? ExitCode.REFUSED : ExitCode.UNAVAILABLE, "returned HTTP " + status);
         }
-        try (InputStream in = http.getInputStream()) {
-            return ExpiringCredentials.parse(TextFiles.decode(in.readNBytes(ExpiringCredentials.LARGEST_DOCUMENT)))
-                    .orElseThrow(() -> failure(ExitCode.UNAVAILABLE, "returned a malformed response"));
-        }
+        return ExpiringCredentials.parse(TextFiles.decode(reply.bytes()))
+                .orElseThrow(() -> failure(ExitCode.UNAVAILABLE, "returned a malformed response"));
     }
 
     private Optional<String> token() {
@@ -110,7 +89,7 @@ final class ContainerEndpoint {
     private RollcallException failure(int exit, String what) {
         return new RollcallException(
                 exit,
-                "no AWS credentials: the container credentials endpoint at "
-                        + source.url().getHost() + " " + what);
+                "no AWS credentials: the container credentials endpoint at " + HttpUrls.host(source.url()) + " "
+                        + what);
     }
 }

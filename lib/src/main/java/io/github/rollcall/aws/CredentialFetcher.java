@@ -18,6 +18,8 @@ import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 @NullMarked
 final class CredentialFetcher {
     private static final String ROLES = "iam/security-credentials/";
+    private static final String ADVICE =
+            "give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile";
 
     /** The SDK does not always tell when the credentials of a sign-in expire. They last at least this long. */
     private static final Duration SIGN_IN_LIFETIME = Duration.ofMinutes(10);
@@ -91,16 +93,11 @@ final class CredentialFetcher {
             return metadata.readWithRetries(path);
         } catch (RollcallException e) {
             // The client's advice about --instance-id does not apply to credentials, but that about the hop limit does.
-            String reason = String.valueOf(e.getMessage()).replaceFirst("(; if |, or specify ).*", "");
-            throw new RollcallException(e.exit(), "no AWS credentials: " + reason + advice(), e);
+            throw RollcallException.withRemedy(e.exit(), "no AWS credentials: " + e.problem(), ADVICE, e);
         }
     }
 
     private static RollcallException noInstanceRole(int exit, String reason) {
-        return new RollcallException(exit, "no AWS credentials: " + reason + advice());
-    }
-
-    private static String advice() {
-        return "; give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile";
+        return RollcallException.withRemedy(exit, "no AWS credentials: " + reason, ADVICE, null);
     }
 }

@@ -2,6 +2,7 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.HttpUrls;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;
@@ -109,12 +110,12 @@ public final class ProxyVariables {
 
     /** Whether {@code NO_PROXY} names the URL's host. */
     boolean isExempt(URI url) {
-        String name = url.getHost().toLowerCase(Locale.ROOT).replaceAll("^\\[|\\]$", "");
+        String name = HttpUrls.host(url).toLowerCase(Locale.ROOT).replaceAll("^\\[|\\]$", "");
         return Stream.of(variable("no_proxy").toLowerCase(Locale.ROOT).split(","))
                 .map(entry -> entry.strip().replaceFirst("^\\*?\\.", ""))
                 .filter(entry -> !entry.isEmpty())
                 .anyMatch(entry -> entry.equals("*")
-                        || Stream.of(name, name + ":" + url.getPort())
+                        || Stream.of(name, name + ":" + HttpUrls.port(url))
                                 .anyMatch(known -> known.equals(entry) || known.endsWith("." + entry)));
     }
 

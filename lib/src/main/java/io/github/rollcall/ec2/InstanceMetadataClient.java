@@ -6,18 +6,18 @@ import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.HttpCall;
+import io.github.rollcall.tool.internal.http.HttpReply;
+import io.github.rollcall.tool.internal.http.HttpUrls;
+import io.github.rollcall.tool.internal.http.ResponseTooLargeException;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +33,15 @@ public final class InstanceMetadataClient {
     private static final String ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
     private static final String TIMEOUT = "AWS_METADATA_SERVICE_TIMEOUT";
     private static final String ATTEMPTS = "AWS_METADATA_SERVICE_NUM_ATTEMPTS";
+    private static final String USE_OPTIONS = "specify --instance-id and --region";
     private static final String TOKEN_PATH = "api/token";
 
     private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(5);
     private static final Duration TOKEN_REUSE = Duration.ofMinutes(4);
-    private static final int LARGEST_RESPONSE = 64 * 1024;
 
     private static final int FEWEST_ATTEMPTS = 3;
-    private static final long FIRST_DELAY_MILLIS = 100;
-    private static final long LONGEST_DELAY_MILLIS = 1_000;
+    private static final Duration FIRST_DELAY = Duration.ofMillis(100);
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(1);
 
     /** A service that throttles or returns errors exists, so it is retried for this long. */
     private static final Duration RETRY_ERRORS = Duration.ofSeconds(6);
@@ -137,7 +137,7 @@ public final class InstanceMetadataClient {
     private InstanceIdentity readIdentity() {
         String id = read("instance-id")
                 .filter(text -> text.matches("[a-zA-Z0-9-]{1,64}"))
-                .orElseThrow(() -> failure(ExitCode.UNAVAILABLE, "returned no instance id", null));
+                .orElseThrow(() -> failure(ExitCode.UNAVAILABLE, "returned no instance id"));
         // Most instances have no IPv6 address. An emulator may return something else, which is ignored.
         String ipv6 = read("ipv6")
                 .map(IpAddress::canonical)
@@ -148,38 +148,20 @@ public final class InstanceMetadataClient {
     }
 
     private <T> T retrying(Supplier<T> attempt) {
-        long start = System.nanoTime();
-        int fewest = Math.max(FEWEST_ATTEMPTS, positiveNumber(ATTEMPTS));
-        long ceiling = FIRST_DELAY_MILLIS;
-        for (int attempts = 1; ; attempts++) {
-            try {
-                return attempt.get();
-            } catch (RollcallException e) {
-                Duration limit = e.getCause() instanceof IOException ? RETRY_UNREACHABLE : RETRY_ERRORS;
-                if (!e.isTransient() || (attempts >= fewest && System.nanoTime() - start >= limit.toNanos())) {
-                    throw e;
-                }
-                Log.of("metadata").debug("retrying", "error", e.getMessage());
-                try {
-                    // The jitter separates the jobs that cron starts on one instance in the same second.
-                    Thread.sleep(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1));
-                } catch (InterruptedException interrupted) {
-                    Thread.currentThread().interrupt();
-                    throw e;
-                }
-                ceiling = Math.min(ceiling * 2, LONGEST_DELAY_MILLIS);
-            }
-        }
+        return Retry.withBackoff(FIRST_DELAY, LONGEST_DELAY)
+                .atLeast(Math.max(FEWEST_ATTEMPTS, positiveNumber(ATTEMPTS)))
+                .within(e -> e.getCause() instanceof IOException ? RETRY_UNREACHABLE : RETRY_ERRORS)
+                .get(attempt);
     }
 
     private Token newToken() {
         token = null;
         long now = System.nanoTime();
         String seconds = Long.toString(TOKEN_LIFETIME.toSeconds());
-        Response response = request("PUT", TOKEN_PATH, "X-aws-ec2-metadata-token-ttl-seconds", seconds);
+        Response response = request(TOKEN_PATH, "X-aws-ec2-metadata-token-ttl-seconds", seconds);
         String value = body(response, TOKEN_PATH);
         if (value.isEmpty() || !value.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
-            throw failure(ExitCode.UNAVAILABLE, "returned a malformed token", null);
+            throw failure(ExitCode.UNAVAILABLE, "returned a malformed token");
         }
         Token fresh = new Token(value, now);
         token = fresh;
@@ -187,54 +169,33 @@ public final class InstanceMetadataClient {
     }
 
     private Response get(String path, Token with) {
-        return request("GET", path, "X-aws-ec2-metadata-token", with.value());
+        return request(path, "X-aws-ec2-metadata-token", with.value());
     }
 
-    private Response request(String method, String path, String header, String value) {
+    private Response request(String path, String header, String value) {
         Duration timeout = Duration.ofSeconds(Math.max(1, positiveNumber(TIMEOUT)));
         try {
-            HttpURLConnection http = (HttpURLConnection) url(path).toURL().openConnection(Proxy.NO_PROXY);
-            try {
-                http.setRequestMethod(method);
-                // A redirect would send the token to another host.
-                http.setInstanceFollowRedirects(false);
-                http.setConnectTimeout((int) timeout.toMillis());
-                http.setReadTimeout((int) timeout.toMillis());
-                http.setRequestProperty(header, value);
-                return response(http, path);
-            } finally {
-                http.disconnect();
-            }
+            HttpCall call =
+                    path.equals(TOKEN_PATH) ? HttpCall.put(url(path), timeout) : HttpCall.get(url(path), timeout);
+            HttpReply reply = call.header(header, value).send();
+            return new Response(reply.status(), reply.text().strip());
+        } catch (ResponseTooLargeException e) {
+            throw failure(ExitCode.UNAVAILABLE, "returned more than 64 KiB for /latest/" + path);
         } catch (IOException e) {
-            throw failure(ExitCode.UNAVAILABLE, reason(e, path, timeout), e);
-        }
-    }
-
-    private Response response(HttpURLConnection http, String path) throws IOException {
-        int status = http.getResponseCode();
-        if (status != 200) {
-            return new Response(status, "");
-        }
-        try (InputStream in = http.getInputStream()) {
-            byte[] body = in.readNBytes(LARGEST_RESPONSE + 1);
-            if (body.length > LARGEST_RESPONSE) {
-                throw failure(ExitCode.UNAVAILABLE, "returned more than 64 KiB for /latest/" + path, null);
-            }
-            if (body.length < http.getContentLengthLong()) {
-                throw new IOException("incomplete response");
-            }
-            return new Response(status, new String(body, StandardCharsets.UTF_8).strip());
+            Log.of("metadata").debug("request failed", "path", path, "error", RollcallException.reason(e));
+            throw unreachable(e, path, timeout);
         }
     }
 
     private URI url(String path) {
         if (isDisabled()) {
-            throw new RollcallException(
+            throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
-                    "the metadata service is turned off by AWS_EC2_METADATA_DISABLED; specify --instance-id and"
-                            + " --region");
+                    "the metadata service is turned off by AWS_EC2_METADATA_DISABLED",
+                    USE_OPTIONS,
+                    null);
         }
-        if (!isHttpUrl(endpoint())) {
+        if (HttpUrls.parse(endpoint()).isEmpty()) {
             throw new RollcallException(
                     ExitCode.CONFIG, ENDPOINT + " is " + Printable.quote(endpoint()) + ": expected an http URL");
         }
@@ -242,18 +203,7 @@ public final class InstanceMetadataClient {
             return URI.create(endpoint() + "/latest/" + path);
         } catch (IllegalArgumentException e) {
             // A path may contain a name from an earlier response.
-            throw failure(ExitCode.UNAVAILABLE, "cannot be queried for " + Printable.quote(path), null);
-        }
-    }
-
-    private static boolean isHttpUrl(String text) {
-        try {
-            URI url = URI.create(text);
-            return url.getAuthority() != null
-                    && url.getPort() <= 65_535
-                    && String.valueOf(url.getScheme()).matches("(?i)https?");
-        } catch (IllegalArgumentException e) {
-            return false;
+            throw failure(ExitCode.UNAVAILABLE, "cannot be queried for " + Printable.quote(path));
         }
     }
 
@@ -264,25 +214,28 @@ public final class InstanceMetadataClient {
         }
         String what = "returned HTTP " + status + " for /latest/" + path;
         if (status == 401 || status == 403) {
-            String remedy = "; if it is turned off, see aws ec2 modify-instance-metadata-options, or specify"
-                    + " --instance-id";
-            throw failure(ExitCode.REFUSED, what + remedy, null);
+            String remedy =
+                    "if it is turned off, see aws ec2 modify-instance-metadata-options, or specify --instance-id";
+            throw RollcallException.withRemedy(ExitCode.REFUSED, subject() + what, remedy, null);
         }
-        throw failure(ExitCode.UNAVAILABLE, what, null);
+        throw failure(ExitCode.UNAVAILABLE, what);
     }
 
-    private static String reason(IOException e, String path, Duration timeout) {
-        String outsideEc2 = "; if this host is not an EC2 instance, specify --instance-id and --region";
+    /** The advice about the hop limit is part of the problem, because it also applies to callers without these options. */
+    private RollcallException unreachable(IOException e, String path, Duration timeout) {
+        String what;
+        String remedy = "if this host is not an EC2 instance, " + USE_OPTIONS;
         if (!(e instanceof SocketTimeoutException)) {
-            return "is unreachable (" + e.getMessage() + ")" + outsideEc2;
-        }
-        if (path.equals(TOKEN_PATH)) {
-            return "did not respond to the token request within " + Durations.format(timeout)
+            what = "is unreachable (" + e.getMessage() + ")";
+        } else if (path.equals(TOKEN_PATH)) {
+            what = "did not respond to the token request within " + Durations.format(timeout)
                     + "; in a bridged container the hop limit is the likely cause: allow 2 hops (aws ec2"
-                    + " modify-instance-metadata-options --http-put-response-hop-limit 2), use the host's"
-                    + " network, or specify --instance-id and --region";
+                    + " modify-instance-metadata-options --http-put-response-hop-limit 2), or use the host's network";
+            remedy = "alternatively, " + USE_OPTIONS;
+        } else {
+            what = "did not respond within " + Durations.format(timeout);
         }
-        return "did not respond within " + Durations.format(timeout) + outsideEc2;
+        return RollcallException.withRemedy(ExitCode.UNAVAILABLE, subject() + what, remedy, e);
     }
 
     /** Returns the variable's value, or 0 if it is not a whole number of at most three digits. */
@@ -295,7 +248,11 @@ public final class InstanceMetadataClient {
         return environment.getOrDefault(name, "").strip();
     }
 
-    private RollcallException failure(int exit, String what, @Nullable Exception cause) {
-        return new RollcallException(exit, "the metadata service at " + endpoint() + " " + what, cause);
+    private RollcallException failure(int exit, String what) {
+        return new RollcallException(exit, subject() + what);
+    }
+
+    private String subject() {
+        return "the metadata service at " + endpoint() + " ";
     }
 }

@@ -1,7 +1,6 @@
 package io.github.rollcall.tool;
 
-import dev.failsafe.Execution;
-import dev.failsafe.RetryPolicy;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
@@ -35,26 +34,10 @@ public record RetryPolicies(Duration first, Duration most) {
      */
     public <R> R retry(
             Predicate<RollcallException> isRetried, Predicate<Duration> pause, OutageLog outage, Supplier<R> attempt) {
-        Execution<R> execution = Execution.of(RetryPolicy.<R>builder()
-                .handleIf(e -> e instanceof RollcallException f && isRetried.test(f))
-                .withDelayFn(attempted -> delay(attempted.getAttemptCount()))
-                .withMaxAttempts(-1)
-                .build());
-        while (true) {
-            try {
-                R result = attempt.get();
-                outage.recovered();
-                return result;
-            } catch (RollcallException f) {
-                execution.recordException(f);
-                if (execution.isComplete()) {
-                    throw f;
-                }
-                outage.failed(f, "retrying");
-                if (!pause.test(execution.getDelay())) {
-                    throw f;
-                }
-            }
-        }
+        return Retry.withDelays(this::delay)
+                .when(isRetried)
+                .clock(System::nanoTime, pause)
+                .logging(outage)
+                .get(attempt);
     }
 }

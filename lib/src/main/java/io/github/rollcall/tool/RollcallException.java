@@ -10,6 +10,7 @@ public final class RollcallException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int exit;
+    private final String remedy;
 
     /** @param exit one of {@link ExitCode} @param sentence what failed, why, and the way out where there is one; no final dot */
     public RollcallException(int exit, String sentence) {
@@ -18,8 +19,33 @@ public final class RollcallException extends RuntimeException {
 
     /** @param cause shown only with {@code -vv} */
     public RollcallException(int exit, String sentence, Throwable cause) {
-        super(sentence, cause);
+        this(exit, sentence, "", cause);
+    }
+
+    private RollcallException(int exit, String problem, String remedy, Throwable cause) {
+        super(remedy.isEmpty() ? problem : problem + "; " + remedy, cause);
         this.exit = exit;
+        this.remedy = remedy;
+    }
+
+    /**
+     * Creates a failure whose message is the problem, a semicolon and the remedy. A caller can replace the remedy with its own.
+     *
+     * @param cause may be null
+     */
+    public static RollcallException withRemedy(int exit, String problem, String remedy, Throwable cause) {
+        return new RollcallException(exit, problem, remedy, cause);
+    }
+
+    /** Returns the message without the remedy that was passed to {@link #withRemedy}. */
+    public String problem() {
+        String message = String.valueOf(getMessage());
+        return remedy.isEmpty() ? message : message.substring(0, message.length() - remedy.length() - "; ".length());
+    }
+
+    /** Returns the remedy that was passed to {@link #withRemedy}, or an empty string. */
+    public String remedy() {
+        return remedy;
     }
 
     /** A file that could not be read or written. @param sentence to which the file and the operating system's reason are added */

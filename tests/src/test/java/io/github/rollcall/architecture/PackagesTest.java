@@ -25,13 +25,14 @@ class PackagesTest {
     /** What tools share: each package with those below it. */
     private static final Map<String, List<String>> SHARED = Map.of(
             "tool", List.of(),
+            "check", List.of("tool"),
             "process", List.of("tool"),
-            "ec2", List.of("tool"),
-            "aws", List.of("ec2", "tool"),
-            "loadbalancer", List.of("aws", "ec2", "tool"),
-            "etcd", List.of("tool"),
-            "lifecycle", List.of("aws", "ec2", "process", "tool"),
-            "membership", List.of("etcd", "loadbalancer", "aws", "ec2", "tool"));
+            "ec2", List.of("check", "tool"),
+            "aws", List.of("ec2", "check", "tool"),
+            "loadbalancer", List.of("aws", "ec2", "check", "tool"),
+            "etcd", List.of("check", "tool"),
+            "lifecycle", List.of("aws", "ec2", "process", "check", "tool"),
+            "membership", List.of("etcd", "loadbalancer", "aws", "ec2", "check", "tool"));
 
     private static final List<String> TOOLS =
             List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers", "install");
@@ -113,7 +114,16 @@ class PackagesTest {
 
     @Test
     void typesOfAwsStayWhereTheyAreTranslated() {
-        only("software.amazon.awssdk..", "aws", "ec2", "loadbalancer", "lifecycle", "lbmanager.api", "etcdcluster");
+        only(
+                "software.amazon.awssdk..",
+                "aws",
+                "ec2",
+                "loadbalancer",
+                "lifecycle",
+                "lbmanager.api",
+                "lbmanager.internal.check",
+                "etcdcluster",
+                "clustercron.internal.election");
     }
 
     @Test

@@ -1,0 +1,2 @@
+/** The HTTP client for all requests that no SDK sends. */
+package io.github.rollcall.tool.internal.http;

@@ -1,0 +1,2 @@
+/** The loop that repeats a failed request. */
+package io.github.rollcall.tool.internal.retry;
