@@ -4,6 +4,10 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.announce.AnnouncedKey;
+import io.github.rollcall.lbmanager.internal.announce.Announcement;
+import io.github.rollcall.lbmanager.internal.announce.MemberProbe;
+import io.github.rollcall.lbmanager.internal.reconcile.DnsChanges;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Lifecycle;
@@ -15,7 +19,6 @@ import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.util.List;
 import java.util.function.Supplier;
@@ -72,7 +75,7 @@ public final class Announcer implements Monitored {
             Shutdown shutdown,
             Lifecycle lifecycle,
             Announcement.Readiness readiness) {
-        MembershipKey.parse(text);
+        MemberKey.parse(text);
         this.text = text;
         this.apis = apis;
         this.shutdown = shutdown;
@@ -95,7 +98,7 @@ public final class Announcer implements Monitored {
         BalancerKey balancer = BalancerKey.parse(text);
         InstanceIdentity here = instance.get();
         String member =
-                MembershipKey.idOf(balancer).kind() == LoadBalancerId.Kind.ROUTE53 ? here.privateIp() : here.id();
+                LoadBalancerId.of(balancer).kind() == LoadBalancerId.Kind.ROUTE53 ? here.privateIp() : here.id();
         if (member == null) {
             throw new IllegalArgumentException(
                     "this instance's address is not known: add it to KEY, or use --private-ip");
@@ -119,7 +122,7 @@ public final class Announcer implements Monitored {
      */
     public int run(EtcdConnection etcd, String configPath, ManagerOptions.Waits waits, Monitoring monitoring) {
         MemberKey key = MemberKey.parse(text);
-        LoadBalancerId id = MembershipKey.idOf(key.balancer());
+        LoadBalancerId id = LoadBalancerId.of(key.balancer());
         Log log = Log.of(text);
         if (id.kind() == LoadBalancerId.Kind.ROUTE53
                 && !waits.linger.isZero()
@@ -132,9 +135,9 @@ public final class Announcer implements Monitored {
         DnsChanges dnsChanges =
                 new DnsChanges(new ManagerStateStore(etcd, configPath, UnaryOperator.identity()), System::nanoTime);
         Announcement running = new Announcement(
-                new AnnouncedKey(etcd, configPath, text, waits.timing),
+                new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
                 new MemberProbe(id, key.member(), apis, dnsChanges, log),
-                waits,
+                new Announcement.Waits(waits.timing.ttl, waits.drainTimeout, waits.linger),
                 waits.untilInService ? Announcement.Readiness.IN_SERVICE : readiness,
                 lifecycle,
                 shutdown,

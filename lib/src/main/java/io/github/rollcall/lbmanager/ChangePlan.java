@@ -3,12 +3,9 @@ package io.github.rollcall.lbmanager;
 import io.github.rollcall.loadbalancer.Member;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** What to do in one load balancer. @param heldBack who would leave if nothing held it @param holdReason or null */
 public record ChangePlan(Set<Member> register, Set<Member> deregister, Set<Member> heldBack, String holdReason) {
-    static final ChangePlan NOTHING = new ChangePlan(Set.of(), Set.of(), Set.of(), null);
-
     /** Pure. @param desired without those that AWS refuses @param hold why removals wait in any case, or null */
     public static ChangePlan of(
             Set<Member> desired, Set<Member> actual, Set<Member> owned, ChangeRules rules, String hold) {
@@ -27,12 +24,5 @@ public record ChangePlan(Set<Member> register, Set<Member> deregister, Set<Membe
     /** Whether there is nothing to do. */
     public boolean isEmpty() {
         return register.isEmpty() && deregister.isEmpty();
-    }
-
-    /** Members as they are printed: in order, with a space between two. Null where there are none. */
-    static String words(Set<Member> members) {
-        return members.isEmpty()
-                ? null
-                : members.stream().map(Member::toString).sorted().collect(Collectors.joining(" "));
     }
 }

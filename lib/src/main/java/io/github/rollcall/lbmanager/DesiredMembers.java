@@ -46,9 +46,4 @@ public record DesiredMembers(MemberClass memberClass, Set<Member> members, List<
         Set<Member> members = byCounting.get(true).stream().map(Key::member).collect(Collectors.toUnmodifiableSet());
         return new DesiredMembers(counts, members, byCounting.get(false), last.revision());
     }
-
-    /** Whether the load balancer has no key, and so is to be emptied. */
-    boolean isEmpty() {
-        return memberClass == null;
-    }
 }

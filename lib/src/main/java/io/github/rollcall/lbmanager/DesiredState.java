@@ -1,27 +1,16 @@
 package io.github.rollcall.lbmanager;
 
-import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.membership.BalancerKey;
-import io.github.rollcall.membership.MemberKey;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** The members that the keys in etcd ask for, in all load balancers. It is thread-safe. */
 @NullMarked
 public final class DesiredState {
-    private static final DesiredMembers NO_KEYS = DesiredMembers.of(List.of());
-
-    private final String prefix;
-    private final Map<LoadBalancerId, BalancerKeys> balancers = new HashMap<>();
-    private final MalformedKeys malformed = new MalformedKeys();
+    private final KeyIndex keys;
 
     /**
      * Creates a state without keys.
@@ -29,7 +18,7 @@ public final class DesiredState {
      * @param configPath the path of the keys without a final slash, such as {@code /lbManager}
      */
     public DesiredState(String configPath) {
-        this.prefix = configPath + "/";
+        keys = new KeyIndex(configPath);
     }
 
     /**
@@ -38,116 +27,16 @@ public final class DesiredState {
      * @return the load balancers whose keys have changed
      */
     public synchronized Set<LoadBalancerId> apply(Map<String, Long> revisions) {
-        Set<LoadBalancerId> touched = new LinkedHashSet<>();
-        KeyValidator validator = new KeyValidator();
-        revisions.forEach((etcdKey, revision) -> {
-            String text = etcdKey.substring(prefix.length());
-            try {
-                LoadBalancerId id = validator.balancerOf(text);
-                update(id, text, revision);
-                touched.add(id);
-            } catch (IllegalArgumentException e) {
-                if (revision == PrefixWatcher.DELETED) {
-                    malformed.remove(etcdKey);
-                } else {
-                    malformed.add(etcdKey, String.valueOf(e.getMessage()));
-                }
-            }
-        });
-        malformed.logNewKeys();
-        return touched;
-    }
-
-    private void update(LoadBalancerId id, String text, long revision) {
-        BalancerKeys keys = balancers.computeIfAbsent(id, absent -> new BalancerKeys());
-        keys.update(text, revision);
-        if (keys.isEmpty()) {
-            balancers.remove(id);
-        }
+        return keys.apply(revisions);
     }
 
     /** Returns the desired members of a load balancer. There are none if it has no keys. */
     public synchronized DesiredMembers members(LoadBalancerId balancer) {
-        BalancerKeys keys = balancers.get(balancer);
-        return keys == null ? NO_KEYS : keys.members();
+        return keys.members(balancer);
     }
 
     /** Returns the load balancers that have keys. */
     public synchronized Set<LoadBalancerId> balancers() {
-        return Set.copyOf(balancers.keySet());
-    }
-
-    /** Returns true if there is no key at all, not even a malformed one. */
-    synchronized boolean isEmpty() {
-        return balancers.isEmpty() && malformed.count() == 0;
-    }
-
-    synchronized boolean hasKeys(LoadBalancerId balancer) {
-        return balancers.containsKey(balancer);
-    }
-
-    synchronized int malformedCount() {
-        return malformed.count();
-    }
-
-    /** Returns the first malformed keys in alphabetical order. */
-    synchronized List<MalformedKeys.Entry> malformed(int limit) {
-        return malformed.first(limit);
-    }
-
-    /** Validates keys. Consecutive keys of the same load balancer and class share the work for that part. */
-    private static final class KeyValidator {
-        private record Folder(String path, BalancerKey key, LoadBalancerId id) {}
-
-        private @Nullable Folder last;
-
-        LoadBalancerId balancerOf(String text) {
-            int nameStart = text.lastIndexOf('/') + 1;
-            Folder folder = last;
-            if (folder != null
-                    && text.length() <= MemberKey.MAX_LENGTH
-                    && folder.path().length() == nameStart
-                    && text.startsWith(folder.path())) {
-                folder.key().parseMember(text.substring(nameStart));
-                return folder.id();
-            }
-            BalancerKey key = MemberKey.parse(text).balancer();
-            last = new Folder(text.substring(0, nameStart), key, MembershipKey.idOf(key));
-            return last.id();
-        }
-    }
-
-    /** The valid keys of one load balancer. Their meaning is computed on demand and kept until the next change. */
-    private static final class BalancerKeys {
-        private final KeyRevisions revisions = new KeyRevisions();
-        private @Nullable DesiredMembers members;
-
-        void update(String text, long revision) {
-            members = null;
-            if (revision == PrefixWatcher.DELETED) {
-                revisions.remove(text);
-            } else {
-                revisions.put(text, revision);
-            }
-        }
-
-        boolean isEmpty() {
-            return revisions.isEmpty();
-        }
-
-        DesiredMembers members() {
-            if (members == null) {
-                List<DesiredMembers.Key> keys = new ArrayList<>(revisions.size());
-                Map<String, BalancerKey> folders = new HashMap<>();
-                revisions.visitAll((folder, name, revision) -> {
-                    BalancerKey key = folders.computeIfAbsent(
-                            folder, path -> BalancerKey.parse(path.substring(0, path.length() - 1)));
-                    keys.add(new DesiredMembers.Key(
-                            folder.concat(name), MembershipKey.classOf(key), key.parseMember(name), revision));
-                });
-                members = DesiredMembers.of(keys);
-            }
-            return members;
-        }
+        return keys.balancers();
     }
 }

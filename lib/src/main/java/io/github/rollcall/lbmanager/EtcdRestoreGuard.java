@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.etcd.EtcdState;
+import io.github.rollcall.lbmanager.internal.status.ManagerStatus;
 import io.github.rollcall.tool.Log;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,9 +27,6 @@ final class EtcdRestoreGuard {
     private static final String FILE = "etcd-revision";
     private static final String ANOTHER =
             "the etcd cluster was replaced or restored from a backup (--accept-reset): its cluster id was ";
-
-    /** Tells the operator how to resume removals. */
-    static final String REMEDY = "restart every replica with --accept-reset to resume";
 
     private final Log log = Log.of("lbmanager");
     private final ManagerStateStore store;
@@ -61,7 +59,7 @@ final class EtcdRestoreGuard {
     synchronized void restored(String why) {
         if (!accepted) {
             reason = why;
-            log.error(reason + "; removals are suspended; " + REMEDY);
+            log.error(reason + "; removals are suspended; " + ManagerStatus.RESET_REMEDY);
         }
     }
 

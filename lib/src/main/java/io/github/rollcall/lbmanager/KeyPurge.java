@@ -2,6 +2,8 @@ package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import java.io.Console;
@@ -88,12 +90,12 @@ public final class KeyPurge {
 
     /** Returns one sentence per load balancer that has keys. */
     private List<String> consequences() {
-        DesiredState desired = new DesiredState(configPath);
+        KeyIndex desired = new KeyIndex(configPath);
         new PrefixWatcher(etcd, configPath + "/", Duration.ofMinutes(1), desired::apply, reason -> {}).readOnce();
         return desired.balancers().stream()
                 .sorted()
                 .map(id -> "lbmanager would deregister every member of " + id + ": "
-                        + ChangePlan.words(desired.members(id).members()) + ", and any member without a key")
+                        + MemberNames.of(desired.members(id).members()) + ", and any member without a key")
                 .toList();
     }
 }

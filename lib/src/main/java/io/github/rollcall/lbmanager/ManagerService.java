@@ -5,6 +5,18 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.leadership.Activation;
+import io.github.rollcall.lbmanager.internal.leadership.Leadership;
+import io.github.rollcall.lbmanager.internal.leadership.StepDownPolicy;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerReconciler;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.internal.reconcile.Planner;
+import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
+import io.github.rollcall.lbmanager.internal.status.HealthCache;
+import io.github.rollcall.lbmanager.internal.status.ManagerMetrics;
+import io.github.rollcall.lbmanager.internal.status.ManagerStatus;
+import io.github.rollcall.lbmanager.internal.v2.V2Hint;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Metrics;
@@ -49,7 +61,7 @@ public final class ManagerService implements Monitored {
     private final Duration resync;
     private final Shutdown shutdown;
     private final Threads threads;
-    private final DesiredState desired;
+    private final KeyIndex desired;
     private final PrefixWatcher watcher;
     private final Leadership leadership;
     private final ManagerStateStore store;
@@ -81,9 +93,11 @@ public final class ManagerService implements Monitored {
         this.shutdown = shutdown;
         resync = how.timing.resync;
         threads = new Threads(shutdown::fail);
-        desired = new DesiredState(configPath);
+        desired = new KeyIndex(configPath);
         watcher = new PrefixWatcher(etcd, configPath + "/", resync, this::keysChanged, this::etcdReset);
-        leadership = how.ha() ? new Leadership.Elected(etcd, configPath, how.timing.ttl) : new Leadership.Standalone();
+        leadership = how.ha()
+                ? new Leadership.Elected(etcd, ManagerStateStore.key(configPath, "leader"), how.timing.ttl)
+                : new Leadership.Standalone();
         store = new ManagerStateStore(etcd, configPath, leadership::fence);
         restoreGuard = new EtcdRestoreGuard(
                 store, watcher::state, how.stateFolder(), planner.rules().acceptReset());
@@ -192,7 +206,7 @@ public final class ManagerService implements Monitored {
 
     private void warnAboutV2Keys() {
         if (desired.isEmpty()) {
-            V2Hint.find(keys).ifPresent(hint -> {
+            V2Hint.find(keys.etcdOptions(), keys.path()).ifPresent(hint -> {
                 log.warn(hint);
                 status.showWhileThereAreNoKeys(hint);
             });

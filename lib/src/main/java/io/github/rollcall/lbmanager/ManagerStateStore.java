@@ -7,7 +7,10 @@ import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.etcd.LeaderElection;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.reconcile.ManagerRecords;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -35,7 +38,7 @@ import java.util.function.UnaryOperator;
  * <p>It is not below the configuration's path, so that deleting that does not make it forget what is to be emptied.
  * Every method blocks, and throws as {@link EtcdConnection}. Thread-safe.
  */
-final class ManagerStateStore {
+final class ManagerStateStore implements ManagerRecords {
     private static final Gson GSON = new Gson();
 
     private record Managed(List<String> owned) {}
@@ -71,9 +74,9 @@ final class ManagerStateStore {
                         ? List.of()
                         : GSON.fromJson(entry.value(), Managed.class).owned();
                 Set<Member> members = new HashSet<>();
-                owned.forEach(id ->
-                        members.add(MembershipKey.parse(balancer + "/" + id).member()));
-                all.put(MembershipKey.parseBalancer(balancer).balancer(), members);
+                owned.forEach(
+                        id -> members.add(MemberKey.parse(balancer + "/" + id).member()));
+                all.put(LoadBalancerId.of(BalancerKey.parse(balancer)), members);
             } catch (IllegalArgumentException | JsonParseException | NullPointerException e) {
                 Log.of("etcd").warn("ignoring unknown key", "key", entry.key());
             }
@@ -81,30 +84,36 @@ final class ManagerStateStore {
         return all;
     }
 
-    boolean isManaged(LoadBalancerId balancer) {
+    @Override
+    public boolean isManaged(LoadBalancerId balancer) {
         return etcd.get(key("managed/", balancer)).isPresent();
     }
 
     /** It is managed from now on, and these are the members that lbmanager itself has added, or is about to. */
-    void saveOwned(LoadBalancerId balancer, Set<Member> members) {
+    @Override
+    public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
         List<String> owned = members.stream().map(Member::toString).sorted().toList();
         write(etcd.transaction().put(key("managed/", balancer), GSON.toJson(new Managed(owned))));
     }
 
-    void removeManaged(LoadBalancerId balancer) {
+    @Override
+    public void removeManaged(LoadBalancerId balancer) {
         write(etcd.transaction().delete(key("managed/", balancer)).delete(key("dns-change/", balancer)));
     }
 
     /** Returns the ID of the last Route 53 change that added an address to a name. */
-    Optional<String> dnsChange(LoadBalancerId name) {
+    @Override
+    public Optional<String> dnsChange(LoadBalancerId name) {
         return etcd.get(key("dns-change/", name)).map(EtcdEntry::value).filter(id -> id.matches("[\\w-]{1,128}"));
     }
 
-    void saveDnsChange(LoadBalancerId name, String changeId) {
+    @Override
+    public void saveDnsChange(LoadBalancerId name, String changeId) {
         write(etcd.transaction().put(key("dns-change/", name), changeId));
     }
 
-    void removeDnsChange(LoadBalancerId name) {
+    @Override
+    public void removeDnsChange(LoadBalancerId name) {
         write(etcd.transaction().delete(key("dns-change/", name)));
     }
 
@@ -118,7 +127,8 @@ final class ManagerStateStore {
     }
 
     /** Deletes keys that were not put again since. */
-    void deleteUnchanged(Collection<DesiredMembers.Key> keys) {
+    @Override
+    public void deleteUnchanged(Collection<DesiredMembers.Key> keys) {
         for (DesiredMembers.Key stale : keys) {
             String key = configPath + "/" + stale.text();
             EtcdTransaction unchanged =

@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
@@ -14,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param balancer the load balancer
  * @param memberClass the class of the key
  * @param member the member, or null in the result of {@link #parseBalancer}
+ * @deprecated Use {@link MemberKey} and {@link BalancerKey}, which do not need the AWS SDK. {@link LoadBalancerId#of} returns the
+ *     load balancer of such a key.
  */
+@Deprecated(since = "0.4.0")
 @NullMarked
 public record MembershipKey(LoadBalancerId balancer, MemberClass memberClass, @Nullable Member member) {
     /** Decides how many members of a load balancer are registered. */
@@ -37,7 +41,8 @@ public record MembershipKey(LoadBalancerId balancer, MemberClass memberClass, @N
      */
     public static MembershipKey parse(String key) {
         MemberKey parsed = MemberKey.parse(key);
-        return new MembershipKey(idOf(parsed.balancer()), classOf(parsed.balancer()), parsed.member());
+        return new MembershipKey(
+                LoadBalancerId.of(parsed.balancer()), KeyIndex.classOf(parsed.balancer()), parsed.member());
     }
 
     /**
@@ -47,23 +52,6 @@ public record MembershipKey(LoadBalancerId balancer, MemberClass memberClass, @N
      */
     public static MembershipKey parseBalancer(String key) {
         BalancerKey parsed = BalancerKey.parse(key);
-        return new MembershipKey(idOf(parsed), classOf(parsed), null);
-    }
-
-    static LoadBalancerId idOf(BalancerKey key) {
-        LoadBalancerId.Kind kind =
-                switch (key.type()) {
-                    case ELB -> LoadBalancerId.Kind.ELB;
-                    case ALB -> LoadBalancerId.Kind.ALB;
-                    case ROUTE53 -> LoadBalancerId.Kind.ROUTE53;
-                };
-        return new LoadBalancerId(kind, key.region(), key.name());
-    }
-
-    static MemberClass classOf(BalancerKey key) {
-        return switch (key.memberClass()) {
-            case SINGLE -> MemberClass.SINGLE;
-            case MULTIPLE -> MemberClass.MULTIPLE;
-        };
+        return new MembershipKey(LoadBalancerId.of(parsed), KeyIndex.classOf(parsed), null);
     }
 }

@@ -6,6 +6,8 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonParseException;
+import io.github.rollcall.lbmanager.internal.status.ManagerStatus;
+import io.github.rollcall.lbmanager.internal.status.StatusTable;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;

@@ -6,6 +6,17 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.reconcile.Lane;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
+import io.github.rollcall.lbmanager.internal.reconcile.Observation;
+import io.github.rollcall.lbmanager.internal.reconcile.Planner;
+import io.github.rollcall.lbmanager.internal.reconcile.RecordSetUpdate;
+import io.github.rollcall.lbmanager.internal.status.HealthCache;
+import io.github.rollcall.lbmanager.internal.status.LoadBalancerView;
+import io.github.rollcall.lbmanager.internal.status.StatusTable;
+import io.github.rollcall.lbmanager.internal.v2.V2Hint;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.Status;
@@ -39,7 +50,7 @@ public final class Survey {
 
     private final LoadBalancerApis apis;
     private final int concurrency;
-    private final DesiredState desired;
+    private final KeyIndex desired;
     private final @Nullable String restored;
     private final Map<LoadBalancerId, Set<Member>> managed;
     private final Map<LoadBalancerId, Observation> observations = new ConcurrentSkipListMap<>();
@@ -53,7 +64,7 @@ public final class Survey {
     public Survey(EtcdConnection etcd, String configPath, ManagerOptions.LoadBalancers balancers) {
         apis = balancers.apis();
         concurrency = balancers.concurrency;
-        desired = new DesiredState(configPath);
+        desired = new KeyIndex(configPath);
         PrefixWatcher watcher =
                 new PrefixWatcher(etcd, configPath + "/", Duration.ofMinutes(1), desired::apply, reason -> {});
         watcher.readOnce();
@@ -81,7 +92,7 @@ public final class Survey {
     public static Survey of(EtcdConnection etcd, ManagerOptions.Keys keys, ManagerOptions.LoadBalancers balancers) {
         Survey survey = new Survey(etcd, keys.path(), balancers);
         if (survey.desired.isEmpty()) {
-            V2Hint.find(keys).ifPresent(Log.of("lbmanager")::warn);
+            V2Hint.find(keys.etcdOptions(), keys.path()).ifPresent(Log.of("lbmanager")::warn);
         }
         return survey;
     }
@@ -157,14 +168,14 @@ public final class Survey {
         ttl.ifPresent(value -> out.println(id + ": set TTL " + Durations.format(value)));
         if (!overflow.isEmpty()) {
             RollcallException full = Capacity.recordSetIsFull();
-            Log.of(id.toString()).error(full.getMessage(), "members", ChangePlan.words(overflow));
+            Log.of(id.toString()).error(full.getMessage(), "members", MemberNames.of(overflow));
             raise(full.exit());
         }
     }
 
     private static void print(PrintStream out, String action, Set<Member> members, String reason) {
         if (!members.isEmpty()) {
-            out.println(action + ChangePlan.words(members) + reason);
+            out.println(action + MemberNames.of(members) + reason);
         }
     }
 

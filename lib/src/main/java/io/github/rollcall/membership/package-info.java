@@ -1,7 +1,2 @@
-/**
- * The syntax of lbmanager's keys, shared by the tools that read and write them. This package does not need the AWS SDK.
- */
-@NullMarked
+/** The syntax of lbmanager's keys, which the tools that read and write them share. */
 package io.github.rollcall.membership;
-
-import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,16 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.harness.ManualScheduler;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.leadership.Leadership;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerReconciler;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerState;
+import io.github.rollcall.lbmanager.internal.reconcile.Observation;
+import io.github.rollcall.lbmanager.internal.reconcile.Planner;
+import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
+import io.github.rollcall.lbmanager.internal.status.HealthCache;
+import io.github.rollcall.lbmanager.internal.status.ManagerStatus;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.ChangeHistory;
@@ -25,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class ReconcileLoopTest {
     private final LoadBalancerId web = new LoadBalancerId(LoadBalancerId.Kind.ELB, "us-east-1", "web");
     private final ManualScheduler time = new ManualScheduler();
-    private final DesiredState keys = new DesiredState("/path");
+    private final KeyIndex keys = new KeyIndex("/path");
     private final InstantSource clock = LoadBalancerReconcilerTest.clockOf(time);
     private final ChangeHistory history = new ChangeHistory();
     private final Planner planner =

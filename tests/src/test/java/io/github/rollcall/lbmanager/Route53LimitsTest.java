@@ -11,7 +11,9 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.reconcile.DnsChanges;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.BalancerKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +168,7 @@ class Route53LimitsTest extends LbManagerFixture {
 
     @Test
     void withoutAStatusTheUsualPropagationTimeIsWaited() {
-        LoadBalancerId name = MembershipKey.parseBalancer(www + "/multiple").balancer();
+        LoadBalancerId name = LoadBalancerId.of(BalancerKey.parse(www + "/multiple"));
         AtomicLong now = new AtomicLong();
         aws.refuse("GetChange", AwsProxy.ALWAYS);
         AwsClients clients = new AwsClients(

@@ -1,5 +1,6 @@
 package io.github.rollcall.lbmanager.api;
 
+import io.github.rollcall.membership.BalancerKey;
 import java.util.Locale;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
@@ -35,6 +36,17 @@ public record LoadBalancerId(Kind kind, String region, String name) implements C
                 default -> region;
             };
         }
+    }
+
+    /** Returns the load balancer that a key names. */
+    public static LoadBalancerId of(BalancerKey key) {
+        Kind kind =
+                switch (key.type()) {
+                    case ELB -> Kind.ELB;
+                    case ALB -> Kind.ALB;
+                    case ROUTE53 -> Kind.ROUTE53;
+                };
+        return new LoadBalancerId(kind, key.region(), key.name());
     }
 
     /** Of Route 53 only: the hosted zone's id. */

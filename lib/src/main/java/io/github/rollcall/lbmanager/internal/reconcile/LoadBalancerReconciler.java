@@ -1,0 +1,334 @@
+package io.github.rollcall.lbmanager.internal.reconcile;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.github.rollcall.lbmanager.ChangePlan;
+import io.github.rollcall.lbmanager.ChangeRules;
+import io.github.rollcall.lbmanager.DesiredMembers;
+import io.github.rollcall.lbmanager.api.BatchSplitter;
+import io.github.rollcall.lbmanager.api.Capacity;
+import io.github.rollcall.lbmanager.api.DnsApi;
+import io.github.rollcall.lbmanager.api.LoadBalancerApi;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Management;
+import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves one load balancer one step toward its keys: it observes, plans and applies. The keys are read again for every step, so a
+ * member whose key has returned is not removed. It is thread-safe, but one load balancer must not be reconciled twice at once.
+ */
+@NullMarked
+public final class LoadBalancerReconciler {
+    private static final Optional<Duration> CONTINUE = Optional.of(Duration.ZERO);
+    private static final Optional<Duration> DONE = Optional.empty();
+
+    private static final Duration FIRST_SWITCH_POLL = Duration.ofMillis(250);
+    private static final Duration LONGEST_SWITCH_POLL = Duration.ofSeconds(5);
+
+    private final KeyIndex keys;
+    private final Planner planner;
+    private final Supplier<@Nullable String> hold;
+    private final ManagerRecords store;
+    private final Function<LoadBalancerId, LoadBalancerApi> apis;
+    private final ChangeHistory history;
+    private final LongSupplier nanoTime;
+    private final DnsChanges dnsChanges;
+
+    /**
+     * Creates a reconciler.
+     *
+     * @param hold returns the reason why removals are suspended in all load balancers, or null
+     */
+    public LoadBalancerReconciler(
+            KeyIndex keys,
+            Planner planner,
+            Supplier<@Nullable String> hold,
+            ManagerRecords store,
+            Function<LoadBalancerId, LoadBalancerApi> apis,
+            ChangeHistory history,
+            LongSupplier nanoTime) {
+        this.keys = keys;
+        this.planner = planner;
+        this.hold = hold;
+        this.store = store;
+        this.apis = apis;
+        this.history = history;
+        this.nanoTime = nanoTime;
+        dnsChanges = new DnsChanges(store, nanoTime);
+    }
+
+    /**
+     * Performs one step. It blocks while it waits for AWS and etcd.
+     *
+     * @return the delay until the next step, or empty if there is nothing to do until something changes
+     * @throws RollcallException if the step failed. A change may still have been applied.
+     */
+    public Optional<Duration> reconcile(LoadBalancerState state) {
+        if (state.snapshot().observation() instanceof Observation.Unread) {
+            state.readFinished(state.readStarted(), read(state));
+        }
+        state.stepStarted();
+        DesiredMembers desired = keys.members(state.id());
+        state.keysRead(desired);
+        LoadBalancerSnapshot snapshot = state.snapshot();
+        if (!snapshot.isManaged() && desired.members().isEmpty()) {
+            return DONE;
+        }
+        if (!(snapshot.observation() instanceof Observation.Members actual)) {
+            return withoutMembers(state, snapshot.observation(), desired);
+        }
+        Planner.Situation situation =
+                new Planner.Situation(snapshot, actual, desired, hold.get(), nanoTime.getAsLong());
+        return planner.next(situation).accept(new Applier(state, situation));
+    }
+
+    private Observation read(LoadBalancerState state) {
+        return Observation.read(apis.apply(state.id()), state.id());
+    }
+
+    private Optional<Duration> withoutMembers(
+            LoadBalancerState state, Observation observation, DesiredMembers desired) {
+        if (observation instanceof Observation.Missing && desired.members().isEmpty()) {
+            return release(state, "it no longer exists");
+        }
+        Optional<RollcallException> problem = observation.problem();
+        if (problem.isPresent()) {
+            throw problem.get();
+        }
+        // A takeover has discarded the observation.
+        return CONTINUE;
+    }
+
+    private Optional<Duration> release(LoadBalancerState state, String reason) {
+        store.removeManaged(state.id());
+        state.released(reason);
+        return CONTINUE;
+    }
+
+    /** Applies one step. Each method returns the delay until the next step. */
+    private final class Applier implements Step.Handler<Optional<Duration>> {
+        private final LoadBalancerState state;
+        private final LoadBalancerId id;
+        private final LoadBalancerSnapshot before;
+        private final Observation.Members actual;
+        private final DesiredMembers desired;
+
+        Applier(LoadBalancerState state, Planner.Situation situation) {
+            this.state = state;
+            id = state.id();
+            before = situation.state();
+            actual = situation.actual();
+            desired = situation.desired();
+        }
+
+        @Override
+        public Optional<Duration> adopt() {
+            return disown(Set.of());
+        }
+
+        @Override
+        public Optional<Duration> disown(Set<Member> stillOwned) {
+            store.saveOwned(id, stillOwned);
+            state.recorded(stillOwned);
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> updateTtl() {
+            Duration ttl = planner.ttlToSet(actual, desired).orElseThrow();
+            state.changeStarted();
+            dns().updateTtl(id);
+            state.changed(new Observation.Members(actual.members(), actual.port(), Set.of(ttl)));
+            state.log().info("changed", "ttl", ttl);
+            history.add(id.toString(), "set TTL " + Durations.format(ttl), "done");
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> register(Set<Member> members) {
+            own(members);
+            Map<Member, RollcallException> refused = send(members, LoadBalancer::register);
+            recordRefusals(refused);
+            recordChange(Sets.difference(members, refused.keySet()), Set.of());
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> updateRecords(RecordSetUpdate update) {
+            own(update.add());
+            if (!update.add().isEmpty()) {
+                state.changeStarted();
+                dnsChanges.replace(dns(), id, update.add(), update.remove());
+                recordChange(update.add(), update.remove());
+            }
+            RollcallException full = Capacity.recordSetIsFull();
+            recordRefusals(Maps.toMap(update.overflow(), member -> full));
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> switchOver(Member successor, ChangePlan plan) {
+            SwitchOver pending = before.switchOver()
+                    .filter(earlier -> earlier.member().equals(successor))
+                    .orElseGet(() -> SwitchOver.begin(successor, nanoTime.getAsLong()));
+            boolean isInService = isInService(successor, balancer().health());
+            boolean isFixedWait = false;
+            if (isInService && apis.apply(id) instanceof DnsApi dns) {
+                pending = pending.with(dnsChanges.poll(dns, id, pending.propagation()));
+                // Without GetChange the wait ends after 60 seconds. A shorter timeout would never let a switch finish.
+                isFixedWait = pending.propagation() instanceof DnsChanges.Propagation.Unidentified
+                        || pending.propagation() instanceof DnsChanges.Propagation.Unobservable;
+                isInService = pending.propagation() instanceof DnsChanges.Propagation.Complete;
+            }
+            if (isInService) {
+                state.switchOverFinished();
+                return deregister(plan);
+            }
+            state.planned(plan);
+            state.switchOverPending(pending);
+            Duration waited = Duration.ofNanos(nanoTime.getAsLong() - pending.since());
+            Duration timeout = planner.rules().switchTimeout();
+            Duration delay = Collections.min(List.of(LONGEST_SWITCH_POLL, FIRST_SWITCH_POLL.plus(waited.dividedBy(2))));
+            if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
+                state.switchOverTimedOut(new RollcallException(
+                        ExitCode.TEMPORARY,
+                        successor + " is not in service after " + Durations.format(timeout)
+                                + " (--switch-timeout): the old member stays until it is"));
+                state.retryScheduled(delay);
+            }
+            return Optional.of(delay);
+        }
+
+        @Override
+        public Optional<Duration> deregister(ChangePlan plan) {
+            state.planned(plan);
+            if (desired.members().isEmpty() && !store.isManaged(id)) {
+                state.released("its record was deleted from etcd");
+                return DONE;
+            }
+            Map<Member, RollcallException> refused = send(plan.deregister(), LoadBalancer::deregister);
+            recordChange(Set.of(), Sets.difference(plan.deregister(), refused.keySet()));
+            if (!refused.isEmpty()) {
+                throw refused.values().iterator().next();
+            }
+            state.roomFreed(nanoTime.getAsLong());
+            return CONTINUE;
+        }
+
+        @Override
+        public Optional<Duration> settle(ChangePlan plan) {
+            state.planned(plan);
+            state.settled(desired);
+            if (!before.refusals().reasons().isEmpty()) {
+                Duration delay = Duration.ofNanos(Math.max(1, before.refusals().retryAt() - nanoTime.getAsLong()));
+                state.retryScheduled(delay);
+                return Optional.of(delay);
+            }
+            if (desired.members().isEmpty() && before.management() != Management.CONFIRMED_WITHOUT_KEYS) {
+                return confirmWithoutKeys();
+            }
+            // Superseded keys stay while members are held back, so that deleting a mistaken key restores the previous
+            // state.
+            if (!plan.heldBack().isEmpty()) {
+                return DONE;
+            }
+            if (desired.members().isEmpty()) {
+                return release(state, actual.members().isEmpty() ? "empty" : "no keys");
+            }
+            if (hold.get() == null) {
+                store.deleteUnchanged(desired.stale());
+            }
+            return DONE;
+        }
+
+        /** Reads once more, so that a member that was added manually since the last read is removed with the last key. */
+        private Optional<Duration> confirmWithoutKeys() {
+            LoadBalancerState.Ticket ticket = state.readStarted();
+            Observation result = read(state);
+            // If a key has returned, the result is discarded. AWS may still list a member that was just deregistered.
+            if (!keys.hasKeys(id)) {
+                state.confirmedWithoutKeys(ticket, result);
+            }
+            return CONTINUE;
+        }
+
+        /** Ownership is recorded before the registration. Otherwise a crash could leave a member that is never removed. */
+        private void own(Set<Member> members) {
+            if (planner.rules().policy() == ChangeRules.Policy.OWNED
+                    && !before.owned().containsAll(members)) {
+                Set<Member> owned = Sets.union(before.owned(), members);
+                store.saveOwned(id, owned);
+                state.recorded(owned);
+            }
+        }
+
+        /** Sends a change in batches, and returns the members that AWS refuses. */
+        private Map<Member, RollcallException> send(Set<Member> members, BiConsumer<LoadBalancer, List<Member>> call) {
+            if (members.isEmpty()) {
+                return Map.of();
+            }
+            LoadBalancer balancer = balancer();
+            state.changeStarted();
+            return BatchSplitter.send(members, batch -> call.accept(balancer, batch));
+        }
+
+        private void recordRefusals(Map<Member, RollcallException> refused) {
+            state.registrationTried(refused, desired.revision(), nanoTime.getAsLong());
+            before.refusals().news(refused).forEach((reason, members) -> {
+                members.forEach(member -> state.log().error(reason + "; retrying", "member", member));
+                history.add(id.toString(), "register " + MemberNames.of(members), reason);
+            });
+        }
+
+        private void recordChange(Set<Member> registered, Set<Member> deregistered) {
+            if (registered.isEmpty() && deregistered.isEmpty()) {
+                return;
+            }
+            state.changed(actual.after(registered, deregistered));
+            report("register", registered);
+            report("deregister", deregistered);
+        }
+
+        private void report(String verb, Set<Member> members) {
+            if (!members.isEmpty()) {
+                String names = MemberNames.of(members);
+                state.log().info("changed", verb + "ed", names);
+                history.add(id.toString(), verb + " " + names, "done");
+            }
+        }
+
+        private LoadBalancer balancer() {
+            return apis.apply(id).one(id, actual.members());
+        }
+
+        private DnsApi dns() {
+            return (DnsApi) apis.apply(id);
+        }
+    }
+
+    /** A member counts as in service if no member gets traffic, as in a target group without a listener. */
+    private static boolean isInService(Member member, List<MemberHealth> all) {
+        boolean isUnused = all.stream().allMatch(h -> h.state() == MemberHealth.State.UNUSED);
+        return all.stream()
+                .anyMatch(h -> h.member().equals(member) && (isUnused || h.state() == MemberHealth.State.IN_SERVICE));
+    }
+}

@@ -1,0 +1,32 @@
+package io.github.rollcall.lbmanager.internal.reconcile;
+
+import io.github.rollcall.lbmanager.DesiredMembers;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** The records that lbmanager keeps in etcd. Every method blocks, and throws a {@link RollcallException} if it fails. */
+@NullMarked
+public interface ManagerRecords {
+    /** Returns true if there is a record of the load balancer. */
+    boolean isManaged(LoadBalancerId balancer);
+
+    /** Records that the load balancer is managed, and which members lbmanager has registered or is about to register. */
+    void saveOwned(LoadBalancerId balancer, Set<Member> members);
+
+    /** Deletes the record of a load balancer. */
+    void removeManaged(LoadBalancerId balancer);
+
+    /** Deletes those of the keys that have not been written again. */
+    void deleteUnchanged(Collection<DesiredMembers.Key> keys);
+
+    Optional<String> dnsChange(LoadBalancerId name);
+
+    void saveDnsChange(LoadBalancerId name, String changeId);
+
+    void removeDnsChange(LoadBalancerId name);
+}

@@ -1,0 +1,148 @@
+package io.github.rollcall.lbmanager.internal.reconcile;
+
+import com.google.common.collect.Sets;
+import io.github.rollcall.lbmanager.ChangePlan;
+import io.github.rollcall.lbmanager.ChangeRules;
+import io.github.rollcall.lbmanager.DesiredMembers;
+import io.github.rollcall.lbmanager.MembershipKey;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.loadbalancer.Member;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the next step for a load balancer. The choice is a pure function of its arguments. */
+@NullMarked
+public final class Planner {
+    /**
+     * Everything that a step depends on.
+     *
+     * @param hold the reason why removals are suspended in all load balancers, or null
+     * @param now the time, as {@link System#nanoTime()}
+     */
+    record Situation(
+            LoadBalancerSnapshot state,
+            Observation.Members actual,
+            DesiredMembers desired,
+            @Nullable String hold,
+            long now) {}
+
+    private final ChangeRules rules;
+    private final Optional<Duration> requiredTtl;
+
+    /**
+     * Creates a planner.
+     *
+     * @param requiredTtl the value of {@code --dns-ttl}. Without it, a record set keeps its TTL until its addresses change.
+     */
+    public Planner(ChangeRules rules, Optional<Duration> requiredTtl) {
+        this.rules = rules;
+        this.requiredTtl = requiredTtl;
+    }
+
+    public ChangeRules rules() {
+        return rules;
+    }
+
+    /** Returns the first step that applies. Registrations come before removals. */
+    public Step next(Situation situation) {
+        LoadBalancerSnapshot state = situation.state();
+        Set<Member> actual = situation.actual().members();
+        if (!state.isManaged()) {
+            return new Step.Adopt();
+        }
+        if (rules.policy() == ChangeRules.Policy.OWNED && !actual.containsAll(state.owned())) {
+            return new Step.Disown(Set.copyOf(Sets.intersection(state.owned(), actual)));
+        }
+        if (ttlToSet(situation.actual(), situation.desired()).isPresent()) {
+            return new Step.UpdateTtl();
+        }
+        Set<Member> wanted = situation.actual().complete(situation.desired().members());
+        Set<Member> missing = Set.copyOf(Sets.difference(wanted, actual));
+        if (state.refusals().areDue(missing, situation.desired().revision(), situation.now())) {
+            return state.id().kind() == LoadBalancerId.Kind.ROUTE53
+                    ? new Step.UpdateRecords(recordSetUpdate(situation, missing))
+                    : new Step.Register(missing);
+        }
+        return removal(situation, wanted);
+    }
+
+    /** Returns the TTL that a domain name with keys must be given, if it has another one. */
+    public Optional<Duration> ttlToSet(Observation.Members actual, DesiredMembers desired) {
+        return requiredTtl.filter(
+                ttl -> !desired.members().isEmpty() && !Set.of(ttl).containsAll(actual.ttls()));
+    }
+
+    /** Adds first if everything fits. Otherwise it removes in the same change whatever the guards allow. */
+    RecordSetUpdate recordSetUpdate(Situation situation, Set<Member> missing) {
+        Set<Member> actual = situation.actual().members();
+        Set<Member> wanted = situation.desired().members();
+        RecordSetUpdate addOnly = RecordSetUpdate.fitting(missing, actual, Set.of());
+        if (addOnly.overflow().isEmpty()) {
+            return addOnly;
+        }
+        Set<Member> removable = plan(situation, wanted, situation.hold()).deregister();
+        Set<Member> overflow =
+                RecordSetUpdate.fitting(missing, actual, removable).overflow();
+        // The guards must count only the addresses that will really be added.
+        Set<Member> remove = plan(situation, Sets.difference(wanted, overflow), situation.hold())
+                .deregister();
+        if (waitsForSuccessor(situation)) {
+            boolean isIpv6 = RecordSetUpdate.isIpv6(missing.iterator().next());
+            remove = oneOf(Sets.filter(remove, member -> RecordSetUpdate.isIpv6(member) == isIpv6));
+        }
+        return RecordSetUpdate.fitting(missing, actual, remove);
+    }
+
+    private Step removal(Situation situation, Set<Member> wanted) {
+        Refusals refusals = situation.state().refusals();
+        String hold = situation.hold();
+        if (hold == null && refusals.leaveTooFew(wanted.size(), situation.now())) {
+            hold = "AWS refuses new members, and too few would be left";
+        }
+        ChangePlan plan =
+                plan(situation, Sets.difference(wanted, refusals.reasons().keySet()), hold);
+        if (plan.deregister().isEmpty()) {
+            return new Step.Settle(plan);
+        }
+        if (!waitsForSuccessor(situation)) {
+            boolean wouldBeEmpty =
+                    plan.deregister().containsAll(situation.actual().members());
+            // Half of the old members keep serving while their places go to new ones.
+            return refusals.lackRoom() && wouldBeEmpty
+                    ? new Step.Deregister(new ChangePlan(Set.of(), halfOf(plan.deregister()), Set.of(), null))
+                    : new Step.Deregister(plan);
+        }
+        // The successor needs only one free place. The other members, at least one, serve until it is in service.
+        return refusals.lackRoom() && plan.deregister().size() > 1
+                ? new Step.Deregister(new ChangePlan(Set.of(), oneOf(plan.deregister()), Set.of(), null))
+                : new Step.Switch(wanted.iterator().next(), plan);
+    }
+
+    private ChangePlan plan(Situation situation, Set<Member> wanted, @Nullable String hold) {
+        return ChangePlan.of(
+                wanted, situation.actual().members(), situation.state().owned(), rules, hold);
+    }
+
+    @SuppressWarnings("deprecation") // The released DesiredMembers has this type in its signature.
+    private boolean waitsForSuccessor(Situation situation) {
+        return situation.desired().memberClass() == MembershipKey.MemberClass.SINGLE && rules.switchTimeout() != null;
+    }
+
+    private static Set<Member> halfOf(Set<Member> members) {
+        return Set.copyOf(members.stream()
+                .sorted(Comparator.comparing(Member::toString))
+                .limit(Math.max(1, members.size() / 2))
+                .toList());
+    }
+
+    private static Set<Member> oneOf(Set<Member> members) {
+        return members.stream()
+                .min(Comparator.comparing(Member::toString))
+                .map(Set::of)
+                .orElse(Set.of());
+    }
+}
