@@ -14,6 +14,11 @@
   <name>Rollcall tests</name>
   <description>The tools as real processes against real servers, and the harness that runs those.</description>
 
+  <properties>
+    <!-- The console shows progress and failures. What the tests and the tools log goes to target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.github.rollcall</groupId>
@@ -164,16 +169,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <trimStackTrace>true</trimStackTrace>
-          <!-- Tools that run in this process are on no machine of AWS's, and reach nothing that no test has started. -->
-          <environmentVariables>
-            <AWS_REGION>us-east-1</AWS_REGION>
-            <AWS_ACCESS_KEY_ID>AKIAROLLCALLTEST</AWS_ACCESS_KEY_ID>
-            <AWS_SECRET_ACCESS_KEY>test</AWS_SECRET_ACCESS_KEY>
-            <AWS_CONFIG_FILE>/dev/null</AWS_CONFIG_FILE>
-            <AWS_SHARED_CREDENTIALS_FILE>/dev/null</AWS_SHARED_CREDENTIALS_FILE>
-            <AWS_ENDPOINT_URL>http://127.0.0.1:9</AWS_ENDPOINT_URL>
-            <AWS_EC2_METADATA_SERVICE_ENDPOINT>http://127.0.0.1:9</AWS_EC2_METADATA_SERVICE_ENDPOINT>
-          </environmentVariables>
           <systemPropertyVariables>
             <rollcall.jbang.most>130</rollcall.jbang.most>
           </systemPropertyVariables>
@@ -183,4 +178,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Unless tests/run is given its option for AWS, code in the tests' process cannot reach AWS or the metadata service. -->
+    <profile>
+      <id>without-aws</id>
+      <activation>
+        <property>
+          <name>rollcall.aws</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <AWS_REGION>us-east-1</AWS_REGION>
+                <AWS_ACCESS_KEY_ID>AKIAROLLCALLTEST</AWS_ACCESS_KEY_ID>
+                <AWS_SECRET_ACCESS_KEY>test</AWS_SECRET_ACCESS_KEY>
+                <AWS_CONFIG_FILE>/dev/null</AWS_CONFIG_FILE>
+                <AWS_SHARED_CREDENTIALS_FILE>/dev/null</AWS_SHARED_CREDENTIALS_FILE>
+                <AWS_ENDPOINT_URL>http://127.0.0.1:9</AWS_ENDPOINT_URL>
+                <AWS_EC2_METADATA_SERVICE_ENDPOINT>http://127.0.0.1:9</AWS_EC2_METADATA_SERVICE_ENDPOINT>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

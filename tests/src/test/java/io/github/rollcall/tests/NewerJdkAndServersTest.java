@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.lang.management.ManagementFactory;
@@ -28,6 +29,7 @@ class NewerJdkAndServersTest {
         List<String> options =
                 new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         options.add(ToolRunner.optionToTakeWhatIsBuilt());
+        options.add("-Drollcall.tier=" + Tier.current());
         List<String> tests = new ArrayList<>(List.of("execute", "--scan-classpath=target/test-classes"));
         tests.addAll(List.of("--details=summary", "--disable-banner", "--fail-if-no-tests"));
         tests.add("--config=junit.jupiter.execution.parallel.config.fixed.parallelism=" + THREADS);
