@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,26 +27,27 @@ class NewCodeTest {
 
     @Test
     void newSourcePassesErrorProneNullAwayAndXlint() throws IOException {
-        // The demo's new files use its exempt files, which are not on the tests' class path.
-        try (Stream<Path> demo = Files.list(ToolRunner.root().resolve("examples/demo"))) {
-            InProcess.compile(demo.toList(), folder);
-        }
-
-        assertClean(Linters.source(CodeFiles.newSource(), folder));
+        PassedFiles.check("source", CodeFiles.newSource(), files -> {
+            // The demo's new files use its exempt files, which are not on the tests' class path.
+            try (Stream<Path> demo = Files.list(ToolRunner.root().resolve("examples/demo"))) {
+                InProcess.compile(demo.toList(), folder);
+            }
+            assertClean(Linters.source(files, folder));
+        });
     }
 
-    /** NullAway checks only the classes that have this annotation. */
+    /** NullAway checks only the classes that have this annotation. On a package, it would also cover exempt files. */
     @Test
     void newSourceIsNullMarked() throws IOException {
         assertThat(CodeFiles.newSource())
                 .isNotEmpty()
-                .filteredOn(file -> !isNullMarked(file))
+                .filteredOn(file -> !isNullMarked(file) && !file.endsWith("/package-info.java"))
                 .isEmpty();
     }
 
     @Test
     void newTestsPassErrorProne() throws IOException {
-        assertClean(Linters.tests(CodeFiles.newTests(), folder));
+        PassedFiles.check("tests", CodeFiles.newTests(), files -> assertClean(Linters.tests(files, folder)));
     }
 
     @Test
@@ -52,7 +55,7 @@ class NewCodeTest {
         List<String> files = new ArrayList<>(CodeFiles.newSource());
         files.addAll(CodeFiles.newTests());
 
-        assertClean(Linters.javadoc(files));
+        PassedFiles.check("javadoc", files, changed -> assertClean(Linters.javadoc(changed)));
     }
 
     @Test
@@ -92,6 +95,7 @@ class NewCodeTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void eachCheckRejectsAFaultyFile() throws IOException {
         List<String> java = List.of(Files.writeString(
                         folder.resolve("Faulty.java"),
