@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -44,7 +45,18 @@ final class HelpPage extends Help {
 
     @Override
     public String footer(Object... parameters) {
-        return hasExample() ? super.footer(parameters) : "";
+        if (!hasExample()) {
+            return "";
+        }
+        UsageMessageSpec usage = commandSpec().usageMessage();
+        if (!Arrays.stream(usage.footer()).allMatch(line -> line.startsWith(" "))) {
+            // A footer that is not indented is prose, which picocli can wrap at any word.
+            return super.footer(parameters);
+        }
+        return Arrays.stream(usage.footer())
+                .flatMap(line -> String.format(line, parameters).lines())
+                .map(line -> HelpExample.wrap(line, usage.width()))
+                .collect(Collectors.joining());
     }
 
     /** picocli gives a command without a footer the footer of one of its mixins, which is a list of variables. */
