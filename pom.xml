@@ -24,6 +24,7 @@
 
   <modules>
     <module>lib</module>
+    <module>lib/all</module>
     <module>tests</module>
   </modules>
 
@@ -49,6 +50,11 @@
       <dependency>
         <groupId>io.github.rollcall</groupId>
         <artifactId>rollcall</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-all</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -505,6 +511,7 @@
             <configuration>
               <notimestamp>true</notimestamp>
               <doclint>all,-missing</doclint>
+              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -46,6 +46,13 @@
       <artifactId>asm</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Only code that also needs jetcd or docker-java uses Guava. Both bring it, so a script never has to name it. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>33.6.0-jre</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>

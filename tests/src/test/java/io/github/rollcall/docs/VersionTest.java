@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 /** The version stands in the parent's POM; Maven and JBang want it named in modules and scripts too, where it is the same. */
 class VersionTest {
     private static final Path ROOT = ToolRunner.root();
-    private static final Pattern NAMED = Pattern.compile("io\\.github\\.rollcall:rollcall(?:-parent)?:([0-9][\\w.-]*)"
-            + "|<artifactId>rollcall-parent</artifactId>\\s*<version>([^<]+)</version>");
+    private static final Pattern NAMED =
+            Pattern.compile("io\\.github\\.rollcall:rollcall(?:-parent|-all)?:([0-9][\\w.-]*)"
+                    + "|<artifactId>rollcall-parent</artifactId>\\s*<version>([^<]+)</version>");
 
     @Test
     void everyFileNamesTheVersionOfThePom() throws IOException {
@@ -49,6 +50,7 @@ class VersionTest {
     private static List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>(List.of(ROOT.resolve("pom.xml"), ROOT.resolve("lib/pom.xml")));
         files.add(ROOT.resolve("tests/pom.xml"));
+        files.add(ROOT.resolve("lib/all/pom.xml"));
         for (String folder : List.of("scripts", "examples", "docs", "tests/bench.d")) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(file -> file.toString().matches(".*\\.(java|jsh|md)"))
