@@ -3,6 +3,10 @@ package io.github.rollcall.containers;
 import static java.util.Collections.min;
 
 import io.github.rollcall.containers.EventStream.ContainerEvent;
+import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.Inspector;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
@@ -80,7 +84,7 @@ final class ContainerWatcher {
         this.docker = docker;
         this.options = options;
         this.needsDetails = needsDetails;
-        this.inspector = new Inspector(docker, shutdown::nanoTime);
+        this.inspector = new Inspector(docker::inspect, shutdown::nanoTime);
         this.shutdown = shutdown;
         // Lets the thread see at once that the end was asked for.
         shutdown.onRequest(this::closeStream);

@@ -1,5 +1,7 @@
 package io.github.rollcall.containers;
 
+import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.DnsRecords;
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
@@ -62,43 +64,25 @@ public final class DiscoveryOptions extends OptionGroup {
     /** Creates the options with their defaults. */
     public DiscoveryOptions() {}
 
-    /** Throws a usage error that names the option if an option is invalid. */
-    void check() {
+    /** Returns the validated options, or throws a usage error that names an invalid option. */
+    Discovery discovery() {
         check(announce || configPath == null, "--config-path requires --announce");
-        check(hasDns() || (dnsPath == null && dnsTtl == null), "--dns-path and --dns-ttl require --dns");
+        check(domain != null || (dnsPath == null && dnsTtl == null), "--dns-path and --dns-ttl require --dns");
         networks.forEach(name -> check(
                 !name.isEmpty() && name.chars().noneMatch(c -> c <= ' '),
                 "--network is " + Printable.quote(name) + ": expected the name of a Docker network"));
-        announcePath().ifPresent(unused -> {});
-        dns().ifPresent(unused -> {});
-    }
-
-    boolean isAnnouncing() {
-        return announce;
-    }
-
-    boolean hasDns() {
-        return domain != null;
-    }
-
-    List<String> networks() {
-        return networks;
-    }
-
-    /** Returns true if DNS records are meant to hold the host's address, and not the addresses of containers. */
-    boolean publishesHostInDns() {
-        return hasDns() && (networks.isEmpty() || networks.contains(ListedContainer.HOST_NETWORK));
+        return new Discovery(announcePath(), dns(), networks);
     }
 
     /** Returns lbmanager's path, or nothing without {@code --announce}. */
-    Optional<ConfigPath> announcePath() {
+    private Optional<ConfigPath> announcePath() {
         return announce
                 ? Optional.of(ConfigPath.of(configPath == null ? ConfigPath.DEFAULT : configPath))
                 : Optional.empty();
     }
 
     /** Returns the builder of DNS records, or nothing without {@code --dns}. */
-    Optional<DnsRecords> dns() {
+    private Optional<DnsRecords> dns() {
         if (domain == null) {
             return Optional.empty();
         }

@@ -16,6 +16,8 @@ import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
@@ -105,7 +107,8 @@ public final class DockerContainers {
             }
             List<ListedContainer> containers = new ArrayList<>();
             while (json.nextToken() != JsonToken.END_ARRAY) {
-                containers.add(ListedContainer.of(json.readValueAsTree()));
+                JsonNode listed = json.readValueAsTree();
+                containers.add(ListedContainer.of(listed, PublishedPorts.of(listed)));
             }
             return containers;
         });

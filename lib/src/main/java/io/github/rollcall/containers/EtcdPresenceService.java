@@ -1,5 +1,14 @@
 package io.github.rollcall.containers;
 
+import io.github.rollcall.containers.internal.docker.RunningContainer;
+import io.github.rollcall.containers.internal.publish.AnnouncementJournal;
+import io.github.rollcall.containers.internal.publish.ContainerView;
+import io.github.rollcall.containers.internal.publish.KeySettings;
+import io.github.rollcall.containers.internal.publish.Publisher;
+import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.Host;
+import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.containers.internal.rules.PublicationRules;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lifecycle.Lifecycle;
@@ -40,7 +49,7 @@ public final class EtcdPresenceService implements Monitored {
     private final DockerContainers docker;
     private final EtcdConnection etcd;
     private final PresenceOptions options;
-    private final DiscoveryOptions discovery;
+    private final Discovery discovery;
     private final Supplier<InstanceIdentity> instance;
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
@@ -95,18 +104,19 @@ public final class EtcdPresenceService implements Monitored {
             Monitoring monitoring,
             Shutdown shutdown) {
         options.check();
-        discovery.check();
         this.docker = docker;
         this.etcd = etcd;
         this.options = options;
-        this.discovery = discovery;
+        this.discovery = discovery.discovery();
         this.instance = instance;
         this.lifecycle = lifecycle;
         this.monitoring = monitoring;
         this.shutdown = shutdown;
-        watcher = new ContainerWatcher(
-                docker, options, container -> PublicationRules.needsDetails(discovery, container), shutdown);
-        publisher = new Publisher(etcd, options, this::updateReadiness);
+        watcher = new ContainerWatcher(docker, options, this.discovery::needsDetails, shutdown);
+        publisher = new Publisher(
+                etcd,
+                new KeySettings(options.root(), options.names, options.ttl, options.interval),
+                this::updateReadiness);
     }
 
     private static InstanceIdentity noInstance() {
@@ -136,7 +146,7 @@ public final class EtcdPresenceService implements Monitored {
             Host host = findHost();
             Optional<AnnouncementJournal> journal = host.instanceId().flatMap(this::openJournal);
             lifecycle.start(shutdown, presence -> publishListed());
-            watcher.run(listener(new PublicationRules(options, discovery, host), journal));
+            watcher.run(listener(new PublicationRules(discovery, host, options.ignoreHealth), journal));
         } catch (RuntimeException | Error e) {
             // Keys must not be kept alive when nothing watches the containers any more.
             if (e instanceof Error || !shutdown.isRequested()) {
@@ -154,7 +164,7 @@ public final class EtcdPresenceService implements Monitored {
 
     private Host findHost() {
         Optional<String> given = Optional.ofNullable(options.hostIp());
-        if (!discovery.isAnnouncing() && (given.isPresent() || !discovery.publishesHostInDns())) {
+        if (!discovery.announcePath().isPresent() && (given.isPresent() || !discovery.publishesHostInDns())) {
             return new Host(Optional.empty(), given);
         }
         InstanceIdentity identity = retry(metadataOutage, this::identity);
@@ -166,7 +176,7 @@ public final class EtcdPresenceService implements Monitored {
         if (address.isEmpty() && discovery.publishesHostInDns()) {
             throw new RollcallException(ExitCode.CONFIG, "--dns: " + Host.NO_ADDRESS);
         }
-        return new Host(discovery.isAnnouncing() ? Optional.of(identity.id()) : Optional.empty(), address);
+        return new Host(discovery.announcePath().isPresent() ? Optional.of(identity.id()) : Optional.empty(), address);
     }
 
     private InstanceIdentity identity() {
@@ -174,7 +184,7 @@ public final class EtcdPresenceService implements Monitored {
             return instance.get();
         } catch (RollcallException e) {
             // The client's own advice names options of the tools that call AWS.
-            String need = discovery.isAnnouncing()
+            String need = discovery.announcePath().isPresent()
                     ? "--announce needs the instance id, or --instance-id"
                     : "--dns needs the host's address, or --host-ip";
             throw new RollcallException(
@@ -325,7 +335,7 @@ public final class EtcdPresenceService implements Monitored {
                 "1 while the container's keys in etcd are out of date",
                 each,
                 container -> container.isInSync() ? 0 : 1);
-        if (discovery.isAnnouncing() || discovery.hasDns()) {
+        if (discovery.announcePath().isPresent() || discovery.dns().isPresent()) {
             metrics.gauge(
                     "rollcall_container_problems",
                     "Labels, targets and DNS records of the container that are ignored",

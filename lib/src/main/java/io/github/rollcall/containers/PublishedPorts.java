@@ -1,6 +1,9 @@
 package io.github.rollcall.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.rollcall.containers.internal.docker.Bindings;
+import io.github.rollcall.containers.internal.docker.ContainerPort;
+import io.github.rollcall.containers.internal.docker.Obstacles;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,8 +23,6 @@ import java.util.regex.Pattern;
  *     after it where it is not TCP
  */
 public record PublishedPorts(String id, String name, String state, String health, SortedMap<String, Address> ports) {
-    static final String NO_PORT = "without a published port";
-
     /** Docker has a container's health nowhere else in the list than here: "Up 5 minutes (healthy)". */
     private static final Pattern HEALTH = Pattern.compile("\\((?:health: )?(healthy|unhealthy|starting)\\)$");
 
@@ -30,7 +31,7 @@ public record PublishedPorts(String id, String name, String state, String health
      * for some, and a tool that starts again has to find the same.
      */
     private static final Comparator<Address> BEST = Comparator.comparing((Address a) -> !a.isWildcard())
-            .thenComparing(Address::isLoopback)
+            .thenComparing(a -> Bindings.isLoopback(a.host()))
             .thenComparing(Address::isIpv6)
             .thenComparing(Address::host)
             .thenComparing(Address::port);
@@ -40,10 +41,6 @@ public record PublishedPorts(String id, String name, String state, String health
         /** Whether it is every address of the host. */
         public boolean isWildcard() {
             return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
-        }
-
-        boolean isLoopback() {
-            return host.startsWith("127.") || host.equals("::1");
         }
 
         private boolean isIpv6() {
@@ -108,27 +105,11 @@ public record PublishedPorts(String id, String name, String state, String health
 
     /** Why it is not to be published, in a word or two, or null when it is. A paused one answers nobody. */
     public String notPublishedBecause(boolean ignoreHealth) {
-        String reason = notServingBecause(ignoreHealth);
-        return reason == null && ports.isEmpty() ? NO_PORT : reason;
-    }
-
-    /** Returns the reason why the container must not receive requests, or null if it is running and healthy. */
-    String notServingBecause(boolean ignoreHealth) {
-        if (!state.equals("running")) {
-            return state.isEmpty() ? "unknown" : state;
-        }
-        if (!ignoreHealth && !health.isEmpty() && !health.equals("healthy")) {
-            return health.equals("unhealthy") ? health : "not healthy yet";
-        }
-        return null;
+        return Obstacles.toServing(this, ignoreHealth).orElse(ports.isEmpty() ? Obstacles.NO_PORT : null);
     }
 
     /** Its keys and values below {@code root}. */
     public Map<String, String> keys(String root) {
-        return keys(root, name, ports);
-    }
-
-    static Map<String, String> keys(String root, String name, Map<String, Address> ports) {
         Map<String, String> keys = new TreeMap<>();
         ports.forEach((port, address) -> {
             String key = root + "/" + name + "/" + port;

@@ -3,6 +3,7 @@ package io.github.rollcall.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.harness.DockerProxy;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Shutdown;

@@ -6,6 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
+import io.github.rollcall.containers.internal.publish.Claims;
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.DnsRecords;
+import io.github.rollcall.containers.internal.rules.Host;
+import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.containers.internal.rules.PublicationRules;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.RollcallException;
 import java.io.UncheckedIOException;
@@ -76,9 +86,11 @@ class PublicationRulesTest {
         }
 
         Publication on(Host host, String... args) {
-            return new PublicationRules(ContainerWatcherTest.options("--all"), discovery(args), host)
+            return new PublicationRules(discovery(args), host, false)
                     .of(new RunningContainer(
-                            ListedContainer.of(listed), "172.17.0.1", Optional.of(ContainerDetails.of(inspected))));
+                            ListedContainer.of(listed, PublishedPorts.of(listed)),
+                            "172.17.0.1",
+                            Optional.of(ContainerDetails.of(inspected))));
         }
     }
 
@@ -90,13 +102,12 @@ class PublicationRulesTest {
         }
     }
 
-    private static DiscoveryOptions discovery(String... args) {
+    private static Discovery discovery(String... args) {
         DiscoveryOptions options = new DiscoveryOptions();
         new CommandLine(options)
                 .registerConverter(Duration.class, Durations::parse)
                 .parseArgs(args);
-        options.check();
-        return options;
+        return options.discovery();
     }
 
     private static Container web() {
@@ -303,9 +314,11 @@ class PublicationRulesTest {
     @Test
     void aRivalThatCannotBeInspectedCountsFromItsCreation() {
         Container created = new Container("a").port(80, "", 1).label("rollcall.announce", SINGLE);
-        Publication newer = new PublicationRules(ContainerWatcherTest.options("--all"), discovery("--announce"), HOST)
+        Publication newer = new PublicationRules(discovery("--announce"), HOST, false)
                 .of(new RunningContainer(
-                        ListedContainer.of(created.listed.put("Created", 20)), "172.17.0.1", Optional.empty()));
+                        ListedContainer.of(created.listed.put("Created", 20), PublishedPorts.of(created.listed)),
+                        "172.17.0.1",
+                        Optional.empty()));
         Publication older = new Container("b")
                 .port(80, "", 2)
                 .label("rollcall.announce", SINGLE)

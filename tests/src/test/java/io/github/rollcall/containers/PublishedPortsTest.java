@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.core.DockerClientConfig;
 import io.github.rollcall.containers.PublishedPorts.Address;
+import io.github.rollcall.containers.internal.rules.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

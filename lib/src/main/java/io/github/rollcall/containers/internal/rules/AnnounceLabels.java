@@ -1,5 +1,8 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
+import io.github.rollcall.containers.internal.docker.Bindings;
+import io.github.rollcall.containers.internal.docker.ContainerPort;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
@@ -20,9 +23,9 @@ import org.jspecify.annotations.NullMarked;
 
 /** Translates the labels {@code rollcall.announce} and {@code rollcall.PORT.announce} into lbmanager's keys. */
 @NullMarked
-final class AnnounceLabels {
+public final class AnnounceLabels {
     /** The limit keeps the keys of a container within one etcd transaction. */
-    static final int MOST_TARGETS = 32;
+    public static final int MOST_TARGETS = 32;
 
     private static final String ANY_PORT = "rollcall.announce";
     private static final String SUFFIX = ".announce";
@@ -168,7 +171,8 @@ final class AnnounceLabels {
             throw new IllegalArgumentException(
                     "port " + port + " is not published; the container's ports are " + names(endpoints));
         }
-        if (endpoint instanceof Endpoint.OnHost onHost && onHost.binding().isLoopback()) {
+        if (endpoint instanceof Endpoint.OnHost onHost
+                && Bindings.isLoopback(onHost.binding().host())) {
             throw new IllegalArgumentException("port " + port + " is published only on "
                     + onHost.binding().host() + ", which other hosts cannot reach");
         }

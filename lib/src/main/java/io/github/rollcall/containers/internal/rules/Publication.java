@@ -1,7 +1,11 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
+import io.github.rollcall.containers.PublishedPorts;
+import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
@@ -14,31 +18,36 @@ import org.jspecify.annotations.NullMarked;
  * @param problems one sentence for each label or record that is ignored
  */
 @NullMarked
-record Publication(
+public record Publication(
         RunningContainer container,
         Optional<String> obstacle,
         SortedMap<String, PublishedPorts.Address> ports,
         DnsRecords.Result dns,
         List<Announcement> announcements,
         List<String> problems) {
-    String id() {
+    public String id() {
         return container.id();
     }
 
-    boolean isActive() {
+    public boolean isActive() {
         return obstacle.isEmpty();
     }
 
     /** Returns the time of the last start. If Docker has not returned the details, the time of creation is the best estimate. */
-    Instant startedAt() {
+    public Instant startedAt() {
         return container
                 .details()
                 .map(ContainerDetails::startedAt)
                 .orElse(container.listed().created());
     }
 
+    /** Returns the keys and values below {@code --root}. */
+    public Map<String, String> portKeys(String root) {
+        return new PublishedPorts(id(), container.name(), container.state(), container.health(), ports).keys(root);
+    }
+
     /** Returns the same publication, withheld for this reason. */
-    Publication withheld(String reason) {
+    public Publication withheld(String reason) {
         return new Publication(container, Optional.of(reason), ports, dns, announcements, problems);
     }
 }

@@ -1,7 +1,12 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.rollcall.containers.internal.docker.Bindings;
+import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.ContainerPort;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Printable;
 import java.time.Duration;
@@ -27,11 +32,11 @@ import org.jspecify.annotations.NullMarked;
  * {@code SERVICE.DOMAIN} returns every port and {@code PORT.SERVICE.DOMAIN} returns one.
  */
 @NullMarked
-final class DnsRecords {
+public final class DnsRecords {
     static final String LABEL_SUFFIX = ".service";
 
     /** A name has at most 253 characters. This leaves room for the labels of the service, the port and the replica. */
-    static final int LONGEST_DOMAIN = 150;
+    public static final int LONGEST_DOMAIN = 150;
 
     private static final int LONGEST_LABEL = 63;
     private static final int DIGEST_DIGITS = 8;
@@ -43,7 +48,7 @@ final class DnsRecords {
      * @param names the names that resolve to the container, such as {@code web.example.com}
      * @param keys the keys and their values
      */
-    record Result(SortedSet<String> names, Map<String, String> keys) {
+    public record Result(SortedSet<String> names, Map<String, String> keys) {
         static Result none() {
             return new Result(new TreeSet<>(), new TreeMap<>());
         }
@@ -54,7 +59,7 @@ final class DnsRecords {
     private final Duration ttl;
 
     /** Takes a domain in lower case and without a final dot. */
-    DnsRecords(String path, String domain, Duration ttl) {
+    public DnsRecords(String path, String domain, Duration ttl) {
         List<String> labels = new ArrayList<>(List.of(domain.split("\\.", -1)));
         Collections.reverse(labels);
         this.domain = domain;
@@ -63,7 +68,7 @@ final class DnsRecords {
     }
 
     /** Returns the prefix of all keys, with a final slash. */
-    String prefix() {
+    public String prefix() {
         return prefix;
     }
 
@@ -81,7 +86,8 @@ final class DnsRecords {
         Builder builder = new Builder(container, details, problems);
         endpoints.forClients().forEach((port, endpoint) -> {
             // A loopback address would send the clients on other hosts to themselves.
-            if (!(endpoint instanceof Endpoint.OnHost onHost && onHost.binding().isLoopback())) {
+            if (!(endpoint instanceof Endpoint.OnHost onHost
+                    && Bindings.isLoopback(onHost.binding().host()))) {
                 builder.add(Optional.of(port), endpoint.addresses(host), endpoint.port());
             }
         });
@@ -92,7 +98,7 @@ final class DnsRecords {
     }
 
     /** Converts a name to a DNS label. The result is empty if the name has no ASCII letter or digit. */
-    static String label(String name) {
+    public static String label(String name) {
         String label =
                 trimHyphens(INVALID.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("-"));
         if (label.length() <= LONGEST_LABEL) {

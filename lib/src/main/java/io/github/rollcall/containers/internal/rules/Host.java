@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -10,6 +10,6 @@ import org.jspecify.annotations.NullMarked;
  * @param address the address at which other hosts reach a port that is bound to every address of this host
  */
 @NullMarked
-record Host(Optional<String> instanceId, Optional<String> address) {
-    static final String NO_ADDRESS = "the address of this host is unknown; set it with --host-ip";
+public record Host(Optional<String> instanceId, Optional<String> address) {
+    public static final String NO_ADDRESS = "the address of this host is unknown; set it with --host-ip";
 }

@@ -1,5 +1,7 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.publish;
 
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.LeasedKeys;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.process.Status.Level;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param problems one sentence for each label or record that is ignored
  */
 @NullMarked
-record ContainerView(
+public record ContainerView(
         Status.Subject subject, List<String> problems, boolean isPublished, boolean isInSync, long leaseLosses) {
     static ContainerView of(ContainerPresence presence, Claims claims, Map<String, LeasedKeys> shared) {
         LeasedKeys lease = presence.lease();
@@ -49,7 +51,7 @@ record ContainerView(
         return new Status.Member(name, true, isWritten, isWritten ? Level.OK : Level.WARNING, "", "");
     }
 
-    String name() {
+    public String name() {
         return subject.name();
     }
 }

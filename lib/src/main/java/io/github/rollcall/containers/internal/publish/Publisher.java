@@ -1,6 +1,8 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.publish;
 
-import io.github.rollcall.containers.ContainerPresence.Selection;
+import io.github.rollcall.containers.internal.publish.ContainerPresence.Selection;
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.LeasedKeys;
 import io.github.rollcall.process.ChangeHistory;
@@ -21,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the keys in etcd equal to the latest publications. This class is thread-safe, and it never waits for etcd under its lock. */
 @NullMarked
-final class Publisher {
+public final class Publisher {
     static final String SUPERSEDED = "deleted in a switch; restart the container to announce it again";
 
     private final EtcdConnection etcd;
-    private final PresenceOptions options;
+    private final KeySettings options;
     private final Runnable changed;
     private final ChangeHistory history = new ChangeHistory();
 
@@ -39,20 +41,20 @@ final class Publisher {
     private boolean isClosed;
 
     /** Calls {@code changed} whenever etcd has confirmed a change, without holding the lock. */
-    Publisher(EtcdConnection etcd, PresenceOptions options, Runnable changed) {
+    public Publisher(EtcdConnection etcd, KeySettings options, Runnable changed) {
         this.etcd = etcd;
         this.options = options;
         this.changed = changed;
     }
 
     /** Takes over what an earlier process knew about these containers, and writes to the journal from now on. */
-    synchronized void resume(AnnouncementJournal journal, List<Publication> current) {
+    public synchronized void resume(AnnouncementJournal journal, List<Publication> current) {
         journalRecord = journal::recordOf;
         journal.restoreSwitches(current, claims);
     }
 
     /** Publishes these containers and withdraws all others. */
-    synchronized void publish(List<Publication> current) {
+    public synchronized void publish(List<Publication> current) {
         publications = current;
         reconcile();
     }
@@ -64,7 +66,7 @@ final class Publisher {
         claims.update(publications);
         Map<String, Publication> byName = new HashMap<>();
         publications.forEach(publication -> byName.put(publication.container().name(), publication));
-        Set<String> names = new TreeSet<>(options.names);
+        Set<String> names = new TreeSet<>(options.names());
         names.addAll(presences.keySet());
         names.addAll(byName.keySet());
         for (String name : names) {
@@ -83,8 +85,7 @@ final class Publisher {
     }
 
     private Map<String, String> keys(Publication publication) {
-        Map<String, String> keys = new TreeMap<>(
-                PublishedPorts.keys(options.root(), publication.container().name(), publication.ports()));
+        Map<String, String> keys = new TreeMap<>(publication.portKeys(options.root()));
         keys.putAll(publication.dns().keys());
         keys.putAll(claims.ownKeys(publication));
         keys.putAll(journalRecord.apply(publication));
@@ -92,7 +93,7 @@ final class Publisher {
     }
 
     private ContainerPresence newPresence(String name) {
-        Selection selection = options.names.contains(name) ? Selection.BY_NAME : Selection.ALL;
+        Selection selection = options.names().contains(name) ? Selection.BY_NAME : Selection.ALL;
         return new ContainerPresence(name, selection, history, presence -> newLease(name, () -> confirmed(presence)));
     }
 
@@ -105,7 +106,7 @@ final class Publisher {
     }
 
     private LeasedKeys newLease(String subject, Runnable confirmed) {
-        return new LeasedKeys(etcd, subject, options.ttl, options.interval, new LeasedKeys.Owner() {
+        return new LeasedKeys(etcd, subject, options.ttl(), options.interval(), new LeasedKeys.Owner() {
             @Override
             public void deleted(Map<String, String> keysAndValues) {
                 keysDeleted(subject, keysAndValues);
@@ -164,7 +165,7 @@ final class Publisher {
     }
 
     /** Withdraws everything for good, and returns the containers and keys whose removal etcd has not confirmed in time. */
-    Set<String> close(Duration within) {
+    public Set<String> close(Duration within) {
         Map<String, CompletableFuture<Boolean>> ends = new TreeMap<>();
         synchronized (this) {
             isClosed = true;
@@ -176,7 +177,7 @@ final class Publisher {
     }
 
     /** Returns the reason why etcd does not have the desired keys, or null if it has them. */
-    synchronized @Nullable String notInSyncBecause() {
+    public synchronized @Nullable String notInSyncBecause() {
         Map<String, LeasedKeys> leases = shared.leases();
         presences.forEach((name, presence) -> leases.put(name, presence.lease()));
         for (Map.Entry<String, LeasedKeys> lease : leases.entrySet()) {
@@ -188,21 +189,21 @@ final class Publisher {
         return null;
     }
 
-    synchronized List<String> publishedNames() {
+    public synchronized List<String> publishedNames() {
         return presences.values().stream()
                 .filter(ContainerPresence::isPublished)
                 .map(ContainerPresence::name)
                 .toList();
     }
 
-    synchronized List<ContainerView> views() {
+    public synchronized List<ContainerView> views() {
         Map<String, LeasedKeys> sharedLeases = shared.leases();
         return presences.values().stream()
                 .map(presence -> ContainerView.of(presence, claims, sharedLeases))
                 .toList();
     }
 
-    List<Status.Change> changes() {
+    public List<Status.Change> changes() {
         return history.newestFirst();
     }
 }

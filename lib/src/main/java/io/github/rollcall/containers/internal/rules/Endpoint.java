@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
 import io.github.rollcall.containers.PublishedPorts.Address;
 import java.util.List;
@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The place at which one port of a container can be reached. */
 @NullMarked
-sealed interface Endpoint {
+public sealed interface Endpoint {
     /** Returns the port that clients connect to. */
     int port();
 

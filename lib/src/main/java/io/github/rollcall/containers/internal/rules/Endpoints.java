@@ -1,6 +1,9 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
 import io.github.rollcall.containers.PublishedPorts.Address;
+import io.github.rollcall.containers.internal.docker.ContainerPort;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

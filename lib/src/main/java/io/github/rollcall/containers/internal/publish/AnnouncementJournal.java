@@ -1,5 +1,8 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.publish;
 
+import io.github.rollcall.containers.internal.rules.AnnounceLabels;
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.Lease;
@@ -24,8 +27,8 @@ import org.jspecify.annotations.NullMarked;
  * container's lease. This class is immutable.
  */
 @NullMarked
-final class AnnouncementJournal {
-    static final String ROOT = "/rollcall/etcd-presence/";
+public final class AnnouncementJournal {
+    public static final String ROOT = "/rollcall/etcd-presence/";
 
     private static final Log LOG = Log.of("etcd-presence");
 
@@ -35,7 +38,7 @@ final class AnnouncementJournal {
      * @param keys the keys that the container's labels asked for
      * @param missing the keys that are no longer in etcd, although their lease is alive
      */
-    record Leftover(String containerId, long lease, Set<String> keys, Set<String> missing) {}
+    public record Leftover(String containerId, long lease, Set<String> keys, Set<String> missing) {}
 
     private final EtcdConnection etcd;
     private final String prefix;
@@ -52,7 +55,7 @@ final class AnnouncementJournal {
      *
      * @param scope describes which containers this process selects, so that it ignores the records of other processes on the host
      */
-    static AnnouncementJournal open(EtcdConnection etcd, String instanceId, String scope) {
+    public static AnnouncementJournal open(EtcdConnection etcd, String instanceId, String scope) {
         String prefix = ROOT + instanceId + "/" + Digests.of(scope, 8) + "/";
         List<Leftover> leftovers = new ArrayList<>();
         for (EtcdEntry record : etcd.all(prefix)) {
@@ -73,7 +76,7 @@ final class AnnouncementJournal {
     }
 
     /** Returns the record of a container, which is empty if the container announces no key with a port. */
-    Map<String, String> recordOf(Publication publication) {
+    public Map<String, String> recordOf(Publication publication) {
         List<String> keys = keys(publication);
         return keys.isEmpty() ? Map.of() : Map.of(prefix + publication.id(), String.join("\n", keys));
     }
@@ -86,7 +89,7 @@ final class AnnouncementJournal {
     }
 
     /** Marks the keys of class {@code single} that were deleted in a switch before this process started. */
-    void restoreSwitches(Collection<Publication> publications, Claims claims) {
+    public void restoreSwitches(Collection<Publication> publications, Claims claims) {
         Map<String, Leftover> byId = new HashMap<>();
         leftovers.forEach(leftover -> byId.put(leftover.containerId(), leftover));
         for (Publication publication : publications) {
@@ -100,7 +103,7 @@ final class AnnouncementJournal {
     }
 
     /** Revokes the leases of an earlier process that hold a key which is no longer true. */
-    void revokeOutdated(Collection<Publication> publications) {
+    public void revokeOutdated(Collection<Publication> publications) {
         Map<String, List<String>> current = new HashMap<>();
         publications.stream().filter(Publication::isActive).forEach(one -> current.put(one.id(), keys(one)));
         try {

@@ -1,5 +1,9 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
+import io.github.rollcall.containers.PublishedPorts;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.Obstacles;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,40 +15,30 @@ import org.jspecify.annotations.NullMarked;
 
 /** Decides what is published for a container. The result depends only on the container and the options. */
 @NullMarked
-final class PublicationRules {
+public final class PublicationRules {
     private static final String NOT_INSPECTED =
             "Docker has not returned the container's details, which --dns and --network host need";
 
-    private final PresenceOptions options;
+    private final Discovery discovery;
     private final Host host;
     private final List<String> networks;
     private final Optional<AnnounceLabels> labels;
     private final Optional<DnsRecords> dns;
+    private final boolean ignoreHealth;
 
-    PublicationRules(PresenceOptions options, DiscoveryOptions discovery, Host host) {
-        this.options = options;
+    public PublicationRules(Discovery discovery, Host host, boolean ignoreHealth) {
+        this.discovery = discovery;
         this.host = host;
         this.networks = discovery.networks();
         this.labels = discovery.announcePath().map(path -> new AnnounceLabels(path, host));
         this.dns = discovery.dns();
+        this.ignoreHealth = ignoreHealth;
     }
 
-    /** Returns true if the container must be inspected. Without the options for discovery no container is inspected. */
-    static boolean needsDetails(DiscoveryOptions discovery, ListedContainer container) {
-        return discovery.hasDns()
-                || isOnHostNetwork(discovery.networks(), container)
-                || (discovery.isAnnouncing() && AnnounceLabels.mentionsSingle(container.labels()));
-    }
-
-    private static boolean isOnHostNetwork(List<String> networks, ListedContainer container) {
-        return networks.contains(ListedContainer.HOST_NETWORK)
-                && container.networks().containsKey(ListedContainer.HOST_NETWORK);
-    }
-
-    Publication of(RunningContainer container) {
+    public Publication of(RunningContainer container) {
         ListedContainer listed = container.listed();
         Set<String> problems = new TreeSet<>();
-        if (container.details().isEmpty() && (dns.isPresent() || isOnHostNetwork(networks, listed))) {
+        if (container.details().isEmpty() && (dns.isPresent() || discovery.isOnHostNetwork(listed))) {
             problems.add(NOT_INSPECTED);
         }
         Endpoints endpoints = Endpoints.of(container, networks, host);
@@ -61,8 +55,8 @@ final class PublicationRules {
                         rules -> rules.read(listed.labels(), endpoints.forLoadBalancers(), problems::add))
                 .orElse(List.of());
         boolean isEmpty = ports.isEmpty() && records.keys().isEmpty() && announcements.isEmpty();
-        Optional<String> obstacle = Optional.ofNullable(listed.published().notServingBecause(options.ignoreHealth))
-                .or(() -> isEmpty ? Optional.of(PublishedPorts.NO_PORT) : Optional.empty());
+        Optional<String> obstacle = Obstacles.toServing(listed.published(), ignoreHealth)
+                .or(() -> isEmpty ? Optional.of(Obstacles.NO_PORT) : Optional.empty());
         return new Publication(container, obstacle, ports, records, announcements, new ArrayList<>(problems));
     }
 }

@@ -1,5 +1,7 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.publish;
 
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Publication;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>This class does no I/O and is not thread-safe.
  */
 @NullMarked
-final class Claims {
+public final class Claims {
     private record Claim(String containerId, String key) {}
 
     /**
@@ -34,7 +36,7 @@ final class Claims {
     private long sequence;
 
     /** Takes over the current containers. Claims of containers that have stopped are forgotten. */
-    void update(Collection<Publication> publications) {
+    public void update(Collection<Publication> publications) {
         Set<String> running = new HashSet<>();
         publications.forEach(publication -> running.add(publication.id()));
         announced.keySet().removeIf(claim -> !running.contains(claim.containerId()));
@@ -83,7 +85,7 @@ final class Claims {
     }
 
     /** Returns the announcement that a key was written for. */
-    Optional<Announcement> announcementOf(String key) {
+    public Optional<Announcement> announcementOf(String key) {
         return announced.entrySet().stream()
                 .filter(entry -> entry.getKey().key().equals(key))
                 .map(entry -> entry.getValue().announcement())
@@ -91,7 +93,7 @@ final class Claims {
     }
 
     /** Records that a key with this value was deleted in a switch. Claims that were made after the value was written stay. */
-    void supersedeDeleted(String key, String value) {
+    public void supersedeDeleted(String key, String value) {
         long written = value.isEmpty() ? Long.MAX_VALUE : Long.parseLong(value.substring(value.lastIndexOf('#') + 1));
         announced.forEach((claim, one) -> {
             if (claim.key().equals(key) && one.sequence() <= written) {
@@ -101,16 +103,16 @@ final class Claims {
     }
 
     /** Records that a container's key was superseded before this process started. */
-    void supersede(String containerId, String key) {
+    public void supersede(String containerId, String key) {
         superseded.add(new Claim(containerId, key));
     }
 
-    boolean isSuperseded(Publication publication, Announcement announcement) {
+    public boolean isSuperseded(Publication publication, Announcement announcement) {
         return superseded.contains(new Claim(publication.id(), announcement.key()));
     }
 
     /** Returns the keys and values that belong under the container's own lease. */
-    Map<String, String> ownKeys(Publication publication) {
+    public Map<String, String> ownKeys(Publication publication) {
         Map<String, String> keys = new TreeMap<>();
         current(publication).stream()
                 .filter(one -> !one.announcement().isShared())
@@ -119,7 +121,7 @@ final class Claims {
     }
 
     /** Returns the keys without a port that at least one container asks for. Each has the value of its newest claim. */
-    Map<String, String> sharedKeys(Collection<Publication> publications) {
+    public Map<String, String> sharedKeys(Collection<Publication> publications) {
         Map<String, String> keys = new TreeMap<>();
         publications.stream()
                 .flatMap(publication -> current(publication).stream())

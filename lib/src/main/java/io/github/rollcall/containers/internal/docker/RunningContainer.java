@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.docker;
 
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -11,27 +11,27 @@ import org.jspecify.annotations.NullMarked;
  * @param details empty if they are not needed, or if Docker has not returned them yet
  */
 @NullMarked
-record RunningContainer(ListedContainer listed, String wildcardAddress, Optional<ContainerDetails> details) {
+public record RunningContainer(ListedContainer listed, String wildcardAddress, Optional<ContainerDetails> details) {
     private static final int SHORT_ID = 12;
 
-    String id() {
+    public String id() {
         return listed.published().id();
     }
 
     /** Returns the id as {@code docker ps} shows it. */
-    String shortId() {
+    public String shortId() {
         return id().substring(0, Math.min(SHORT_ID, id().length()));
     }
 
-    String name() {
+    public String name() {
         return listed.published().name();
     }
 
-    String state() {
+    public String state() {
         return listed.published().state();
     }
 
-    String health() {
+    public String health() {
         return listed.published().health();
     }
 }

@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.rules;
 
 import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberClass;
@@ -7,23 +7,23 @@ import org.jspecify.annotations.NullMarked;
 
 /** A key of lbmanager that a container's label asks for. */
 @NullMarked
-record Announcement(ConfigPath path, MemberKey member) {
+public record Announcement(ConfigPath path, MemberKey member) {
     /** Returns the whole key in etcd. */
-    String key() {
+    public String key() {
         return path.key(member.toString());
     }
 
-    boolean isSingle() {
+    public boolean isSingle() {
         return member.balancer().memberClass() == MemberClass.SINGLE;
     }
 
     /** Returns true if the key has no port. It then names the whole host, and several containers may ask for it. */
-    boolean isShared() {
+    public boolean isShared() {
         return member.member().port() == null;
     }
 
     /** Returns the prefix of the keys of class {@code single} in the same load balancer. */
-    String singlePrefix() {
+    public String singlePrefix() {
         String balancer = member.balancer().toString();
         return path.key(balancer.substring(0, balancer.lastIndexOf('/') + 1) + MemberClass.SINGLE.word() + "/");
     }

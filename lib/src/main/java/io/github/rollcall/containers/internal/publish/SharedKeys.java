@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.publish;
 
 import io.github.rollcall.etcd.LeasedKeys;
 import java.util.Map;

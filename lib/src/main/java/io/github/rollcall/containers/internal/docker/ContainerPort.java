@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
@@ -12,18 +12,18 @@ import org.jspecify.annotations.NullMarked;
  * @param protocol Docker's name of the protocol: tcp, udp or sctp
  */
 @NullMarked
-record ContainerPort(int number, String protocol) {
+public record ContainerPort(int number, String protocol) {
     private static final String TCP = "tcp";
     private static final Pattern FORM = Pattern.compile("([1-9]\\d{0,4})(?:[-/](tcp|udp|sctp))?");
 
     /** Reads an element of {@code Ports} in Docker's list of containers. */
-    static ContainerPort of(JsonNode port) {
+    public static ContainerPort of(JsonNode port) {
         String protocol = port.path("Type").asText("");
         return new ContainerPort(port.path("PrivatePort").asInt(), protocol.isEmpty() ? TCP : protocol);
     }
 
     /** Parses {@code 80}, {@code 53-udp} or {@code 53/udp}. */
-    static Optional<ContainerPort> parse(String text) {
+    public static Optional<ContainerPort> parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches() || Integer.parseInt(parts.group(1)) > 65_535) {
             return Optional.empty();

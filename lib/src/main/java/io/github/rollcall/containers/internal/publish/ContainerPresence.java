@@ -1,5 +1,6 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.publish;
 
+import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.LeasedKeys;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;

@@ -1,4 +1,4 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
@@ -19,14 +19,14 @@ import org.jspecify.annotations.NullMarked;
  * @param failedChecks the number of health checks that have failed since the last successful one
  */
 @NullMarked
-record ContainerDetails(
+public record ContainerDetails(
         Map<String, String> variables, Set<ContainerPort> exposed, Instant startedAt, int failedChecks) {
     /**
      * Reads the fields that are needed and ignores all others.
      *
      * @throws IllegalStateException if the response does not describe a container
      */
-    static ContainerDetails of(JsonNode inspected) {
+    public static ContainerDetails of(JsonNode inspected) {
         JsonNode state = inspected.path("State");
         if (!state.isObject()) {
             throw new IllegalStateException("a container without a state");

@@ -1,6 +1,7 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.rollcall.containers.PublishedPorts;
 import io.github.rollcall.tool.IpAddress;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,25 +24,25 @@ import org.jspecify.annotations.NullMarked;
  * @param created when the container was created
  */
 @NullMarked
-record ListedContainer(
+public record ListedContainer(
         PublishedPorts published,
         Map<String, String> labels,
         Set<ContainerPort> exposed,
         Map<String, List<String>> networks,
         Instant created) {
-    static final String OWN_PREFIX = "rollcall.";
-    static final String REGISTRATOR_PREFIX = "SERVICE_";
-    static final String COMPOSE_SERVICE = "com.docker.compose.service";
-    static final String HOST_NETWORK = "host";
+    public static final String OWN_PREFIX = "rollcall.";
+    public static final String REGISTRATOR_PREFIX = "SERVICE_";
+    public static final String COMPOSE_SERVICE = "com.docker.compose.service";
+    public static final String HOST_NETWORK = "host";
 
     private static final int LONGEST_ADDRESS = 45;
 
     /**
      * Reads the fields that are needed and ignores all others.
      *
-     * @throws IllegalStateException if the element does not describe a container
+     * @param published the state and the ports, which were read from the same element
      */
-    static ListedContainer of(JsonNode listed) {
+    public static ListedContainer of(JsonNode listed, PublishedPorts published) {
         Map<String, String> labels = new TreeMap<>();
         for (Map.Entry<String, JsonNode> label : listed.path("Labels").properties()) {
             String name = label.getKey();
@@ -61,7 +62,7 @@ record ListedContainer(
         }
         Instant created = Instant.EPOCH.plusSeconds(
                 Math.max(0, Math.min(listed.path("Created").asLong(), Instant.MAX.getEpochSecond())));
-        return new ListedContainer(PublishedPorts.of(listed), labels, exposed, networks, created);
+        return new ListedContainer(published, labels, exposed, networks, created);
     }
 
     private static List<String> addresses(JsonNode network) {
@@ -73,7 +74,7 @@ record ListedContainer(
                 .toList();
     }
 
-    ListedContainer with(PublishedPorts corrected) {
+    public ListedContainer with(PublishedPorts corrected) {
         return new ListedContainer(corrected, labels, exposed, networks, created);
     }
 }

@@ -1,5 +1,6 @@
-package io.github.rollcall.containers;
+package io.github.rollcall.containers.internal.docker;
 
+import io.github.rollcall.containers.PublishedPorts;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
@@ -7,34 +8,36 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Inspects containers. A failure is logged once and affects only that container. This class is not thread-safe. */
 @NullMarked
-final class Inspector {
+public final class Inspector {
     /** A failed request is not repeated for this many times its duration, so a stuck container rarely delays the others. */
     private static final int PAUSE_FACTOR = 10;
 
     private record Failure(OutageLog log, long retryAt) {}
 
-    private final DockerContainers docker;
+    private final Function<String, Optional<ContainerDetails>> inspect;
     private final LongSupplier nanoTime;
     private final Map<String, ContainerDetails> cache = new HashMap<>();
     private final Map<String, Failure> failures = new HashMap<>();
 
-    Inspector(DockerContainers docker, LongSupplier nanoTime) {
-        this.docker = docker;
+    /** Takes a function that inspects a container by id, and returns nothing if the container no longer exists. */
+    public Inspector(Function<String, Optional<ContainerDetails>> inspect, LongSupplier nanoTime) {
+        this.inspect = inspect;
         this.nanoTime = nanoTime;
     }
 
     /** Returns the details from an earlier request if there was one. A container's configuration never changes. */
-    Optional<ContainerDetails> cached(PublishedPorts container) {
+    public Optional<ContainerDetails> cached(PublishedPorts container) {
         return Optional.ofNullable(cache.get(container.id())).or(() -> fresh(container));
     }
 
     /** Returns the current details, or nothing if Docker does not return them. */
-    Optional<ContainerDetails> fresh(PublishedPorts container) {
+    public Optional<ContainerDetails> fresh(PublishedPorts container) {
         long start = nanoTime.getAsLong();
         Failure last = failures.get(container.id());
         if (last != null && start - last.retryAt() < 0) {
@@ -42,7 +45,7 @@ final class Inspector {
         }
         OutageLog log = last == null ? new OutageLog(Log.of(container.name())) : last.log();
         try {
-            Optional<ContainerDetails> details = docker.inspect(container.id());
+            Optional<ContainerDetails> details = inspect.apply(container.id());
             details.ifPresent(found -> cache.put(container.id(), found));
             failures.remove(container.id());
             log.recovered();
@@ -57,7 +60,7 @@ final class Inspector {
     }
 
     /** Forgets all containers except those with these ids. */
-    void retainAll(Set<String> ids) {
+    public void retainAll(Set<String> ids) {
         cache.keySet().retainAll(ids);
         failures.keySet().retainAll(ids);
     }

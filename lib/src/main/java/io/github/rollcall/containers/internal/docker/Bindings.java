@@ -1,0 +1,14 @@
+package io.github.rollcall.containers.internal.docker;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Classifies the host addresses to which Docker binds published ports. */
+@NullMarked
+public final class Bindings {
+    private Bindings() {}
+
+    /** Returns true if the address, as Docker prints it, is a loopback address. */
+    public static boolean isLoopback(String address) {
+        return address.startsWith("127.") || address.equals("::1");
+    }
+}
