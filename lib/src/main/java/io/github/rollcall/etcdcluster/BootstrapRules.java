@@ -1,10 +1,13 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.Decision.Refuse;
-import io.github.rollcall.etcdcluster.Decision.Wait;
-import io.github.rollcall.etcdcluster.Decision.WaitForBoot;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Refuse;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Wait;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.WaitForBoot;
+import io.github.rollcall.etcdcluster.internal.decide.Origin;
+import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

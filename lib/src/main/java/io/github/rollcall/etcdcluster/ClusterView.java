@@ -4,6 +4,8 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.decide.Origin;
 import io.github.rollcall.tool.IpAddress;
 import java.util.Arrays;
 import java.util.Comparator;

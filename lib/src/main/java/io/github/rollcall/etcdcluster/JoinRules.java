@@ -2,9 +2,10 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.Decision.Refuse;
-import io.github.rollcall.etcdcluster.Decision.Wait;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Refuse;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Wait;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

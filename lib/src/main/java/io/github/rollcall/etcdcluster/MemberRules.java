@@ -2,9 +2,10 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.Decision.Done;
-import io.github.rollcall.etcdcluster.Decision.Wait;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Done;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Wait;
 import io.github.rollcall.tool.ExitCode;
 import java.util.Comparator;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.observe.ObservationAge;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.util.ArrayList;

@@ -1,7 +1,9 @@
 package io.github.rollcall.etcdcluster;
 
-import io.github.rollcall.etcdcluster.Decision.Verdict;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
+import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;

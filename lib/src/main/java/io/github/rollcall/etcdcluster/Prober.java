@@ -8,6 +8,8 @@ import io.github.rollcall.etcd.EtcdStatus;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
+import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.observe.PeerTls;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;

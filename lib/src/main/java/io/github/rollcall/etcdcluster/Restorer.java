@@ -4,6 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
+import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

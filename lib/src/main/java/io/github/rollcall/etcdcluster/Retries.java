@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
+import io.github.rollcall.etcdcluster.internal.decide.ExpectedWait;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
@@ -23,15 +24,6 @@ final class Retries {
     private static final Duration SHORTEST_POLL = Duration.ofMillis(100);
 
     private static final Duration LONGEST_POLL = Duration.ofSeconds(1);
-
-    /** The cause of a failure that is part of a healthy start. Such a failure is not logged as a warning. */
-    static final class ExpectedWait extends Exception {
-        private static final long serialVersionUID = 1;
-
-        ExpectedWait() {
-            super("waiting for other instances", null, false, false);
-        }
-    }
 
     private final Duration wait;
     private final StartupPatience startup;

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.Decision.Verdict;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

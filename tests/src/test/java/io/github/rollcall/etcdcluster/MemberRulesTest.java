@@ -2,10 +2,11 @@ package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.etcdcluster.Decision.Verdict;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;

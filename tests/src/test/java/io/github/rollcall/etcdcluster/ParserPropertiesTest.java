@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.tool.ExitCode;

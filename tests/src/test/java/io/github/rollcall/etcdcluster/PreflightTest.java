@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcd.EtcdStatus;
-import io.github.rollcall.etcdcluster.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.tool.ExitCode;

@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.program;
 
 import java.util.Comparator;
 import java.util.Optional;
@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** The version of etcd or of one of its commands. Immutable. */
 @NullMarked
-record EtcdVersion(int major, int minor, int patch) implements Comparable<EtcdVersion> {
-    static final EtcdVersion OLDEST_SUPPORTED = new EtcdVersion(3, 4, 0);
+public record EtcdVersion(int major, int minor, int patch) implements Comparable<EtcdVersion> {
+    public static final EtcdVersion OLDEST_SUPPORTED = new EtcdVersion(3, 4, 0);
 
     private static final Pattern NUMBERS = Pattern.compile("(?<![\\d.])(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4})");
     private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
@@ -17,7 +17,7 @@ record EtcdVersion(int major, int minor, int patch) implements Comparable<EtcdVe
             .thenComparingInt(EtcdVersion::patch);
 
     /** Returns the first version in a text such as {@code etcd Version: 3.5.16}. */
-    static Optional<EtcdVersion> find(String text) {
+    public static Optional<EtcdVersion> find(String text) {
         Matcher numbers = NUMBERS.matcher(text);
         if (!numbers.find()) {
             return Optional.empty();
@@ -29,20 +29,20 @@ record EtcdVersion(int major, int minor, int patch) implements Comparable<EtcdVe
     }
 
     /** Returns the first release of this minor version. */
-    EtcdVersion series() {
+    public EtcdVersion series() {
         return new EtcdVersion(major, minor, 0);
     }
 
-    EtcdVersion nextSeries() {
+    public EtcdVersion nextSeries() {
         return new EtcdVersion(major, minor + 1, 0);
     }
 
     /** Returns the minor version as it is usually written, such as {@code 3.5}. */
-    String seriesName() {
+    public String seriesName() {
         return major + "." + minor;
     }
 
-    boolean isBefore(EtcdVersion other) {
+    public boolean isBefore(EtcdVersion other) {
         return compareTo(other) < 0;
     }
 

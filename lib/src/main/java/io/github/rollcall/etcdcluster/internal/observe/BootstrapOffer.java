@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.observe;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param obstacle why the node has no list, or null if it does not see the whole group yet
  */
 @NullMarked
-record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nullable String obstacle) {
-    static final String PATH = "/rollcall/first-node";
+public record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nullable String obstacle) {
+    public static final String PATH = "/rollcall/first-node";
 
-    BootstrapOffer(@Nullable String list, String token, boolean decided) {
+    public BootstrapOffer(@Nullable String list, String token, boolean decided) {
         this(list, token, decided, null);
     }
 
@@ -33,7 +33,7 @@ record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nul
      *
      * @throws RuntimeException if the text is not an offer
      */
-    static BootstrapOffer of(String json) {
+    public static BootstrapOffer of(String json) {
         JsonObject fields = JsonParser.parseString(json).getAsJsonObject();
         String token = text(fields, "token");
         if (token == null) {
@@ -50,7 +50,7 @@ record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nul
                 : value.getAsJsonPrimitive().getAsString();
     }
 
-    String toJson() {
+    public String toJson() {
         JsonObject fields = new JsonObject();
         if (list != null) {
             fields.addProperty("initialCluster", list);
@@ -64,7 +64,7 @@ record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nul
     }
 
     /** Returns a phrase that explains a disagreement, to follow the node's name. */
-    String describe() {
+    public String describe() {
         if (list != null) {
             return "would start another cluster: " + list + ", token " + token;
         }
@@ -72,12 +72,12 @@ record BootstrapOffer(@Nullable String list, String token, boolean decided, @Nul
     }
 
     /** Returns true if the node would start the same cluster. etcd derives the cluster id from the list and the token. */
-    boolean agreesWith(String otherList, String otherToken) {
+    public boolean agreesWith(String otherList, String otherToken) {
         return otherList.equals(list) && otherToken.equals(token);
     }
 
     /** Returns true if the node may start a different cluster. A node without a list publishes one before it starts etcd. */
-    boolean objectsTo(String otherList, String otherToken) {
+    public boolean objectsTo(String otherList, String otherToken) {
         return list != null && !agreesWith(otherList, otherToken);
     }
 }

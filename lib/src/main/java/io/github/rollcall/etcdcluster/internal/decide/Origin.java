@@ -1,11 +1,11 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.decide;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
 import org.jspecify.annotations.NullMarked;
 
 /** The data that a new cluster would start with. Immutable. */
 @NullMarked
-sealed interface Origin {
+public sealed interface Origin {
     /**
      * Returns the {@code initial-cluster-token} of a cluster with this origin. Founders agree on the token, and etcd derives the
      * member ids and the cluster id from it.

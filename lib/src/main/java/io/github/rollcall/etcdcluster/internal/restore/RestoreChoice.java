@@ -1,11 +1,11 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.restore;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The value of {@code --restore}. Immutable. */
 @NullMarked
-sealed interface RestoreChoice {
+public sealed interface RestoreChoice {
     /** The option is not given: an empty cluster is founded only if the store has no backups. */
     record Unspecified() implements RestoreChoice {}
 

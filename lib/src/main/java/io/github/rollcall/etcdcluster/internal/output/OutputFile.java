@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.output;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The destination that {@code --output} names, after symbolic links are followed. Immutable. */
 @NullMarked
-final class OutputFile {
+public final class OutputFile {
     /** The same limit as in the Linux kernel. */
     private static final int MOST_LINKS = 40;
 
@@ -46,7 +46,7 @@ final class OutputFile {
     }
 
     /** Follows symbolic links, also to a file that does not exist yet. */
-    static OutputFile of(Path given) {
+    public static OutputFile of(Path given) {
         Path file = given.toAbsolutePath();
         try {
             for (int links = 0; links <= MOST_LINKS; links++) {
@@ -69,7 +69,7 @@ final class OutputFile {
     }
 
     /** Throws a configuration error if a later {@link #write} is certain to fail. */
-    void checkWritable() {
+    public void checkWritable() {
         if (Files.isDirectory(target)) {
             throw unwritable(given, "it is a directory");
         }
@@ -82,7 +82,7 @@ final class OutputFile {
     }
 
     /** Writes the text. A file that already has this content is not touched, so a full disk does not prevent a restart. */
-    void write(String text) {
+    public void write(String text) {
         if (kind == Kind.STDOUT) {
             print(text);
             return;
@@ -102,7 +102,7 @@ final class OutputFile {
         }
     }
 
-    static void print(String text) {
+    public static void print(String text) {
         System.out.print(text);
         if (System.out.checkError()) {
             throw new RollcallException(ExitCode.CONFIG, "cannot write to standard output");

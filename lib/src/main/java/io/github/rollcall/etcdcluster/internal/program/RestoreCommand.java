@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.program;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -11,9 +11,9 @@ import org.jspecify.annotations.NullMarked;
  * etcdutl} from 3.6 on. Immutable.
  */
 @NullMarked
-record RestoreCommand(String program, EtcdVersion version) {
+public record RestoreCommand(String program, EtcdVersion version) {
     /** The amount that etcd's recovery guide recommends. */
-    static final long REVISION_BUMP = 1_000_000_000;
+    public static final long REVISION_BUMP = 1_000_000_000;
 
     private static final EtcdVersion V3_5 = new EtcdVersion(3, 5, 0);
     private static final EtcdVersion V3_6 = new EtcdVersion(3, 6, 0);
@@ -24,7 +24,7 @@ record RestoreCommand(String program, EtcdVersion version) {
      *
      * @throws RollcallException a configuration error if there is no such program
      */
-    static RestoreCommand find(InstalledEtcd installed) {
+    public static RestoreCommand find(InstalledEtcd installed) {
         Optional<EtcdVersion> etcd = installed.version();
         for (String program : List.of("etcdutl", "etcdctl")) {
             Optional<RestoreCommand> found = installed
@@ -46,7 +46,7 @@ record RestoreCommand(String program, EtcdVersion version) {
     }
 
     /** Returns the revision bump, or 0 before 3.4.27 and 3.5.10, which added {@code --bump-revision}. */
-    long bump() {
+    public long bump() {
         EtcdVersion first = version.isBefore(V3_5) ? new EtcdVersion(3, 4, 27) : new EtcdVersion(3, 5, 10);
         return version.isBefore(first) ? 0 : REVISION_BUMP;
     }

@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.observe;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -8,25 +8,25 @@ import org.jspecify.annotations.NullMarked;
 
 /** Prevents a process that was paused from acting on an old observation. Not thread-safe. */
 @NullMarked
-final class ObservationAge {
+public final class ObservationAge {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final LongSupplier nanoTime;
     private long begunAt;
 
     /** Starts the first observation. */
-    ObservationAge(LongSupplier nanoTime) {
+    public ObservationAge(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         begunAt = nanoTime.getAsLong();
     }
 
     /** Starts the next observation. */
-    void reset() {
+    public void reset() {
         begunAt = nanoTime.getAsLong();
     }
 
     /** Throws a transient failure if the current observation is too old to act on. */
-    void check() {
+    public void check() {
         if (nanoTime.getAsLong() - begunAt > LIMIT.toNanos()) {
             throw new RollcallException(
                     ExitCode.TEMPORARY, "the observation is out of date because this process was paused or delayed");

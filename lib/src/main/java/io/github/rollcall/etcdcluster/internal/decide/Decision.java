@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.decide;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * exhaustiveness on Java 17, which has no patterns in switches.
  */
 @NullMarked
-sealed interface Decision {
+public sealed interface Decision {
     /** The kinds of decision, under the names that appear in the log. */
     enum Verdict {
         NEW,
@@ -146,7 +146,7 @@ sealed interface Decision {
 
     /** Wait for a fault that may be temporary. */
     record Wait(String reason, int exit) implements Halt {
-        Wait(String reason) {
+        public Wait(String reason) {
             this(reason, ExitCode.TEMPORARY);
         }
 
@@ -179,13 +179,13 @@ sealed interface Decision {
 
         @Override
         public RollcallException failure() {
-            return new RollcallException(exit(), reason + "; " + advice, new Retries.ExpectedWait());
+            return new RollcallException(exit(), reason + "; " + advice, new ExpectedWait());
         }
     }
 
     /** Do nothing until the operator has corrected the problem. */
     record Refuse(String reason, int exit) implements Halt {
-        Refuse(String reason) {
+        public Refuse(String reason) {
             this(reason, ExitCode.CONFIG);
         }
 

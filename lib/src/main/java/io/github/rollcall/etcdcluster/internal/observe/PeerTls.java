@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.observe;
 
 import io.github.rollcall.etcd.PemFiles;
 import io.github.rollcall.tool.ExitCode;
@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  * etcd could reach its peers. Immutable.
  */
 @NullMarked
-sealed interface PeerTls {
+public sealed interface PeerTls {
     /** Applies the settings to a connection that is not open yet. */
     void apply(HttpsURLConnection connection);
 
     /** Certificate files, each of which may be absent. The certificate and the key are given together. */
     record PemPaths(@Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
-        static final PemPaths NONE = new PemPaths(null, null, null);
+        public static final PemPaths NONE = new PemPaths(null, null, null);
 
         /** Takes the CA and the certificate from the fallback if they are absent here. */
-        PemPaths or(PemPaths fallback) {
+        public PemPaths or(PemPaths fallback) {
             PemPaths identity = cert != null ? this : fallback;
             return new PemPaths(cacert != null ? cacert : fallback.cacert, identity.cert, identity.key);
         }

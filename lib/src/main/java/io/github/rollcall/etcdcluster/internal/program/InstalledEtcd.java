@@ -1,4 +1,4 @@
-package io.github.rollcall.etcdcluster;
+package io.github.rollcall.etcdcluster.internal.program;
 
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.DaemonThreads;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds etcd and its commands on the PATH. There may be none, for example if etcd runs in a container. Not thread-safe. */
 @NullMarked
-final class InstalledEtcd {
+public final class InstalledEtcd {
     private static final int VERSION_TIMEOUT_SECONDS = 5;
     private static final int LONGEST_VERSION_OUTPUT = 4096;
     private static final Pattern VERSION_LINE = Pattern.compile("etcd(ctl|utl)? [Vv]ersion:.*");
@@ -28,19 +28,19 @@ final class InstalledEtcd {
     private final Map<String, String> variables;
     private @Nullable CompletableFuture<Optional<EtcdVersion>> version;
 
-    InstalledEtcd(Map<String, String> variables) {
+    public InstalledEtcd(Map<String, String> variables) {
         this.variables = variables;
     }
 
     /** Starts {@code etcd --version} in the background, so that it runs while AWS is called. */
-    void prefetchVersion() {
+    public void prefetchVersion() {
         version = CompletableFuture.supplyAsync(
                 () -> versionOf("etcd", "--version"),
                 task -> new DaemonThreads("etcd-version").newThread(task).start());
     }
 
     /** Returns the version of etcd, or empty if no etcd on the PATH reports one. */
-    Optional<EtcdVersion> version() {
+    public Optional<EtcdVersion> version() {
         if (version == null || version.join().isEmpty()) {
             // etcd may have been installed while this process was waiting.
             version = CompletableFuture.completedFuture(versionOf("etcd", "--version"));
@@ -49,12 +49,12 @@ final class InstalledEtcd {
     }
 
     /** Runs a program on the PATH with one argument, and returns the version that it prints. */
-    Optional<EtcdVersion> versionOf(String program, String argument) {
+    public Optional<EtcdVersion> versionOf(String program, String argument) {
         return command(program, List.of(argument)).flatMap(InstalledEtcd::readVersion);
     }
 
     /** Prepares a run of a program on the PATH. Returns empty if the program is not installed. */
-    Optional<ProcessBuilder> command(String program, List<String> arguments) {
+    public Optional<ProcessBuilder> command(String program, List<String> arguments) {
         return Pattern.compile(":")
                 .splitAsStream(variables.getOrDefault("PATH", ""))
                 .filter(folder -> !folder.isEmpty())
