@@ -1,0 +1,61 @@
+package io.github.rollcall.aws.internal.s3;
+
+import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+
+/** Divides a large transfer into parts, which run concurrently and are retried separately. */
+@NullMarked
+final class Parts {
+    private static final int CONCURRENCY = 4;
+    private static final long MIN_PART_BYTES = 32L << 20;
+    private static final int MAX_PARTS = 8;
+
+    /** A transfer that is slower than this many bytes per second is abandoned and retried. */
+    private static final long MIN_RATE = 256 * 1024;
+
+    private Parts() {}
+
+    static List<FileRange> of(FileRange content) {
+        return content.split(Math.max(MIN_PART_BYTES, (content.length() + MAX_PARTS - 1) / MAX_PARTS));
+    }
+
+    static AwsRequestOverrideConfiguration timeout(FileRange content) {
+        return AwsRequestOverrideConfiguration.builder()
+                .apiCallAttemptTimeout(Duration.ofSeconds(60 + content.length() / MIN_RATE))
+                .build();
+    }
+
+    /** Runs the task for each index below the count, and returns the results in that order. */
+    static <T> List<T> concurrently(int count, IntFunction<T> task) {
+        ExecutorService pool = Executors.newFixedThreadPool(CONCURRENCY, new DaemonThreads("s3"));
+        try {
+            List<Future<T>> futures = IntStream.range(0, count)
+                    .mapToObj(i -> pool.submit(() -> task.apply(i)))
+                    .toList();
+            List<T> results = new ArrayList<>();
+            for (Future<T> future : futures) {
+                results.add(future.get());
+            }
+            return results;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RollcallException(ExitCode.TEMPORARY, "the transfer was interrupted", e);
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.github.rollcall.aws.internal.s3;
+
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+
+/**
+ * Uploads one object, using a fixed amount of memory. S3 verifies the checksum of every request. Methods throw the SDK's
+ * exceptions, and return the ETag of the object.
+ *
+ * <p>S3 can refuse or redirect an upload before it has the body, and then closes the connection. {@code HttpURLConnection} cannot
+ * read a response after a failed write. If a connection breaks, the reason is therefore requested again without a body.
+ */
+@NullMarked
+final class S3Upload {
+    private static final String BINARY = "application/octet-stream";
+
+    /** A request body with its checksum, and with a timeout if the usual one can be too short. */
+    private record Body(RequestBody bytes, String checksum, @Nullable AwsRequestOverrideConfiguration timeout) {
+        static Body of(String text) {
+            CRC32 crc = new CRC32();
+            crc.update(text.getBytes(StandardCharsets.UTF_8));
+            return new Body(RequestBody.fromString(text), encode(crc), null);
+        }
+
+        static Body of(FileRange content) {
+            CRC32 crc = new CRC32();
+            try {
+                content.copyTo(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+            } catch (IOException e) {
+                throw RollcallException.of(ExitCode.TEMPORARY, "cannot read the file to upload", e);
+            }
+            return new Body(
+                    RequestBody.fromContentProvider(content::open, content.length(), BINARY),
+                    encode(crc),
+                    Parts.timeout(content));
+        }
+
+        private static String encode(CRC32 crc) {
+            return Base64.getEncoder()
+                    .encodeToString(ByteBuffer.allocate(Integer.BYTES)
+                            .putInt((int) crc.getValue())
+                            .array());
+        }
+    }
+
+    private final S3Client s3;
+    private final String bucket;
+    private final String key;
+    private final @Nullable ServerSideEncryption algorithm;
+    private final @Nullable String kmsKey;
+
+    S3Upload(S3Client s3, S3Bucket bucket, String key) {
+        this.s3 = s3;
+        this.bucket = bucket.name();
+        this.key = key;
+        if (bucket.encryption() instanceof Encryption.Kms kms) {
+            algorithm = ServerSideEncryption.AWS_KMS;
+            kmsKey = kms.key();
+        } else {
+            algorithm = bucket.encryption() instanceof Encryption.S3Managed ? ServerSideEncryption.AES256 : null;
+            kmsKey = null;
+        }
+    }
+
+    String text(String text, Consumer<PutObjectRequest.Builder> condition) {
+        return put(Body.of(text), condition);
+    }
+
+    String file(FileRange content, Map<String, String> metadata) {
+        List<FileRange> parts = Parts.of(content);
+        if (parts.size() <= 1) {
+            return put(Body.of(content), request -> request.metadata(metadata));
+        }
+        return inParts(
+                metadata,
+                Parts.timeout(content),
+                uploadId -> Parts.concurrently(parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i)))));
+    }
+
+    /** Aborts one multipart upload and completes another, and fails if any request is refused. */
+    String rehearse(String text) {
+        abort(begin(Map.of()));
+        return inParts(Map.of(), null, uploadId -> List.of(part(uploadId, 1, Body.of(text))));
+    }
+
+    private String put(Body body, Consumer<PutObjectRequest.Builder> details) {
+        PutObjectRequest request = PutObjectRequest.builder()
+                .bucket(bucket)
+                .key(key)
+                .serverSideEncryption(algorithm)
+                .ssekmsKeyId(kmsKey)
+                // A bucket with Object Lock requires the name of the algorithm as well as the checksum.
+                .checksumAlgorithm(ChecksumAlgorithm.CRC32)
+                .checksumCRC32(body.checksum())
+                .overrideConfiguration(body.timeout())
+                .applyMutation(details)
+                .build();
+        try {
+            return S3Errors.required(s3.putObject(request, body.bytes()).eTag(), "ETag");
+        } catch (SdkClientException e) {
+            // Beginning a multipart upload needs the same permission and KMS key, and it follows a redirect.
+            askForReason(e, () -> abortQuietly(begin(Map.of())));
+            return S3Errors.required(s3.putObject(request, body.bytes()).eTag(), "ETag");
+        }
+    }
+
+    private String inParts(
+            Map<String, String> metadata,
+            @Nullable AwsRequestOverrideConfiguration timeout,
+            Function<String, List<CompletedPart>> send) {
+        String uploadId = begin(metadata);
+        try {
+            List<CompletedPart> parts = send.apply(uploadId);
+            String etag = s3.completeMultipartUpload(request -> request.bucket(bucket)
+                            .key(key)
+                            .uploadId(uploadId)
+                            .multipartUpload(upload -> upload.parts(parts))
+                            .overrideConfiguration(timeout))
+                    .eTag();
+            return S3Errors.required(etag, "ETag");
+        } catch (RuntimeException e) {
+            abortQuietly(uploadId);
+            throw e;
+        }
+    }
+
+    private String begin(Map<String, String> metadata) {
+        String uploadId = s3.createMultipartUpload(request -> request.bucket(bucket)
+                        .key(key)
+                        .metadata(metadata)
+                        .contentType(BINARY)
+                        .serverSideEncryption(algorithm)
+                        .ssekmsKeyId(kmsKey)
+                        .checksumAlgorithm(ChecksumAlgorithm.CRC32))
+                .uploadId();
+        return S3Errors.required(uploadId, "upload ID");
+    }
+
+    private CompletedPart part(String uploadId, int number, Body body) {
+        try {
+            return sendPart(uploadId, number, body);
+        } catch (SdkClientException e) {
+            // The empty part never becomes visible, because the failure aborts the upload.
+            askForReason(e, () -> sendPart(uploadId, number, Body.of("")));
+            throw e;
+        }
+    }
+
+    private CompletedPart sendPart(String uploadId, int number, Body body) {
+        String etag = s3.uploadPart(
+                        request -> request.bucket(bucket)
+                                .key(key)
+                                .uploadId(uploadId)
+                                .partNumber(number)
+                                .checksumAlgorithm(ChecksumAlgorithm.CRC32)
+                                .checksumCRC32(body.checksum())
+                                .overrideConfiguration(body.timeout()),
+                        body.bytes())
+                .eTag();
+        return CompletedPart.builder()
+                .partNumber(number)
+                .eTag(S3Errors.required(etag, "ETag"))
+                .checksumCRC32(body.checksum())
+                .build();
+    }
+
+    /** Returns only if the connection broke and S3 accepts the request without a body. Otherwise throws the best reason. */
+    private static void askForReason(SdkClientException failure, Runnable requestWithoutBody) {
+        if (!S3Errors.isBrokenConnection(failure)) {
+            throw failure;
+        }
+        try {
+            requestWithoutBody.run();
+        } catch (AwsServiceException reason) {
+            throw reason;
+        } catch (SdkException | RollcallException e) {
+            Log.of("s3").trace(e);
+            throw failure;
+        }
+    }
+
+    private void abort(String uploadId) {
+        s3.abortMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(uploadId));
+    }
+
+    private void abortQuietly(String uploadId) {
+        try {
+            abort(uploadId);
+        } catch (SdkException e) {
+            // The bucket's lifecycle rule removes the parts.
+            Log.of("s3").trace(e);
+        }
+    }
+}
