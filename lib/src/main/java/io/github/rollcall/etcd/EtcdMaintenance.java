@@ -3,9 +3,12 @@ package io.github.rollcall.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmType;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
@@ -13,6 +16,7 @@ import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
+import io.github.rollcall.etcd.internal.alarm.AlarmNames;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -116,13 +120,25 @@ public final class EtcdMaintenance implements AutoCloseable {
         return checked(call(KVGrpc.getRangeMethod(), read, timeout).getHeader()).getRevision();
     }
 
-    /** Returns the names of the cluster's active alarms, such as {@code NOSPACE}. */
+    /** Returns the members as this member knows them, which needs no quorum. */
+    public EtcdMembership members() {
+        MemberListResponse list =
+                call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), timeout);
+        return new EtcdMembership(
+                checked(list.getHeader()).getClusterId(),
+                list.getMembersList().stream()
+                        .map(m -> new EtcdMember(
+                                m.getID(), m.getName(), m.getPeerURLsList(), m.getClientURLsList(), m.getIsLearner()))
+                        .toList());
+    }
+
+    /** Returns the names of the cluster's active alarms, {@code NOSPACE} or {@code CORRUPT}. */
     public Set<String> alarms() {
         return call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance(), timeout)
                 .getAlarmsList()
                 .stream()
-                .filter(alarm -> alarm.getAlarm() != AlarmType.NONE)
-                .map(alarm -> alarm.getAlarm().name())
+                .filter(alarm -> alarm.getAlarmValue() != AlarmType.NONE_VALUE)
+                .map(alarm -> AlarmNames.of(alarm.getAlarmValue()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 

@@ -1,0 +1,2 @@
+/** Names etcd's alarms. */
+package io.github.rollcall.etcd.internal.alarm;
