@@ -1,7 +1,5 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -9,10 +7,8 @@ import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
-import io.github.rollcall.tool.TextTable;
 import java.net.URI;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -62,33 +58,12 @@ public final class BackupCommands {
 
     /** Prints the backups as a table, newest first. */
     public void printTable() {
-        TextTable table = new TextTable("TIME", "REVISION", "SIZE", "CLUSTER", "ETCD", "KEY");
-        for (Backup backup : list()) {
-            table.row(
-                    backup.time().truncatedTo(ChronoUnit.SECONDS),
-                    backup.revision(),
-                    Sizes.format(backup.size()),
-                    backup.cluster(),
-                    backup.etcdVersion(),
-                    backup.key());
-        }
-        print(table.toString());
+        BackupListing.table(list(), BackupCommands::print);
     }
 
     /** Prints the backups as a JSON array, newest first. */
     public void printJson() {
-        JsonArray array = new JsonArray();
-        for (Backup backup : list()) {
-            JsonObject object = new JsonObject();
-            object.addProperty("time", backup.time().toString());
-            object.addProperty("revision", backup.revision());
-            object.addProperty("size", backup.size());
-            object.addProperty("cluster", backup.cluster());
-            object.addProperty("etcdVersion", backup.etcdVersion());
-            object.addProperty("key", backup.key());
-            array.add(object);
-        }
-        print(array + "\n");
+        BackupListing.json(list(), BackupCommands::print);
     }
 
     private List<Backup> list() {

@@ -1,0 +1,67 @@
+package io.github.rollcall.etcdcluster.backup;
+
+import com.google.gson.JsonObject;
+import io.github.rollcall.tool.Printable;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Formats the output of {@code --list-backups} one backup at a time, because a store can hold more than fits into memory as text. */
+@NullMarked
+final class BackupListing {
+    private static final List<String> HEADER = List.of("TIME", "REVISION", "SIZE", "CLUSTER", "ETCD", "KEY");
+
+    private BackupListing() {}
+
+    static void table(List<Backup> backups, Consumer<String> out) {
+        int[] widths = HEADER.stream().mapToInt(String::length).toArray();
+        for (Backup backup : backups) {
+            List<String> cells = cells(backup);
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], cells.get(i).length());
+            }
+        }
+        out.accept(line(HEADER, widths));
+        backups.forEach(backup -> out.accept(line(cells(backup), widths)));
+    }
+
+    static void json(List<Backup> backups, Consumer<String> out) {
+        out.accept("[");
+        String separator = "";
+        for (Backup backup : backups) {
+            out.accept(separator + object(backup));
+            separator = ",";
+        }
+        out.accept("]\n");
+    }
+
+    private static List<String> cells(Backup backup) {
+        return List.of(
+                backup.time().truncatedTo(ChronoUnit.SECONDS).toString(),
+                String.valueOf(backup.revision()),
+                Sizes.format(backup.size()),
+                backup.cluster(),
+                backup.etcdVersion(),
+                Printable.escape(backup.key()));
+    }
+
+    private static String line(List<String> cells, int[] widths) {
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < widths.length; i++) {
+            line.append(cells.get(i)).append(" ".repeat(widths[i] - cells.get(i).length() + 2));
+        }
+        return line.toString().stripTrailing() + "\n";
+    }
+
+    private static JsonObject object(Backup backup) {
+        JsonObject object = new JsonObject();
+        object.addProperty("time", backup.time().toString());
+        object.addProperty("revision", backup.revision());
+        object.addProperty("size", backup.size());
+        object.addProperty("cluster", backup.cluster());
+        object.addProperty("etcdVersion", backup.etcdVersion());
+        object.addProperty("key", backup.key());
+        return object;
+    }
+}
