@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ public final class BackupOptions extends OptionGroup {
             paramLabel = "KEY",
             description = "Encrypt backups with this KMS key ID, ARN or alias (default: S3-managed keys).")
     private @Nullable String kmsKey;
+
+    @Option(names = "--no-sse", description = "Do not request server-side encryption; the bucket's default applies.")
+    private boolean noSse;
 
     @Option(
             names = "--backup-temp-dir",
@@ -66,7 +70,16 @@ public final class BackupOptions extends OptionGroup {
                 "--kms-key is not valid: expected a key ID, an ARN or alias/NAME");
         Optional<String> configured = Optional.ofNullable(url).or(() -> variable("ROLLCALL_BACKUP_URL"));
         check(configured.isPresent() || kmsKey == null, "--kms-key requires --backup-url");
-        return configured.map(text -> S3BackupStore.open(clients, BackupLocation.parse(text), kmsKey));
+        check(configured.isPresent() || !noSse, "--no-sse requires --backup-url");
+        check(kmsKey == null || !noSse, "--kms-key and --no-sse cannot be used together");
+        return configured.map(text -> S3BackupStore.open(clients, BackupLocation.parse(text), encryption()));
+    }
+
+    private Encryption encryption() {
+        if (kmsKey != null) {
+            return new Encryption.Kms(kmsKey);
+        }
+        return noSse ? new Encryption.BucketDefault() : new Encryption.S3Managed();
     }
 
     /**

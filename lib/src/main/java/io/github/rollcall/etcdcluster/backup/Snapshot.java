@@ -1,5 +1,11 @@
 package io.github.rollcall.etcdcluster.backup;
 
+import io.github.rollcall.aws.internal.s3.FileRange;
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseSummary;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.SnapshotDigest;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -11,16 +17,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * An etcd snapshot whose digest has been verified, held in a temporary file. The file is unlinked as soon as it is opened, so a
+ * An etcd snapshot whose digest and structure have been verified, held in a temporary file. The file is unlinked as soon as it is opened, so a
  * killed process leaves no copy of the data behind.
  */
 @NullMarked
 public final class Snapshot implements AutoCloseable {
-    /** Describes where and when a snapshot was taken. The fields have the same meaning as in {@link Backup}. */
-    record Origin(Instant time, long clusterId, long revision, String etcdVersion, Quorum quorum) {}
+    /**
+     * Describes where and when a snapshot was taken. The first fields have the same meaning as in {@link Backup}.
+     *
+     * @param memberId the member whose data this is
+     * @param members the members of the cluster, or an empty list if they could not be read
+     */
+    record Origin(
+            Instant time,
+            long clusterId,
+            long revision,
+            String etcdVersion,
+            Quorum quorum,
+            long memberId,
+            List<EtcdMember> members) {
+        Origin(Instant time, long clusterId, long revision, String etcdVersion, Quorum quorum) {
+            this(time, clusterId, revision, etcdVersion, quorum, 0, List.of());
+        }
+    }
 
     /** States whether a quorum confirmed that the member was up to date. */
     enum Quorum {
@@ -36,11 +59,13 @@ public final class Snapshot implements AutoCloseable {
     private final Origin origin;
     private final FileRange content;
     private final String digest;
+    private final DatabaseSummary database;
 
-    private Snapshot(Origin origin, FileRange content, String digest) {
+    private Snapshot(Origin origin, FileRange content, String digest, DatabaseSummary database) {
         this.origin = origin;
         this.content = content;
         this.digest = digest;
+        this.database = database;
     }
 
     /** Receives a snapshot into a temporary file in the directory, and verifies it. */
@@ -56,11 +81,39 @@ public final class Snapshot implements AutoCloseable {
             String digest = check.verified()
                     .orElseThrow(() -> new RollcallException(
                             ExitCode.DATA, "the snapshot from etcd does not match its digest and was not uploaded"));
-            return new Snapshot(origin, new FileRange(file, 0, file.size()), digest);
+            return new Snapshot(origin, new FileRange(file, 0, file.size()), digest, DatabaseCheck.check(file));
+        } catch (DamagedDatabaseException e) {
+            file.close();
+            throw new RollcallException(
+                    ExitCode.DATA,
+                    "the database of member " + Long.toHexString(origin.memberId()) + " is damaged and was not"
+                            + " uploaded: " + e.getMessage() + "; replace this member");
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
         }
+    }
+
+    /** Returns the same content, marked as not confirmed by a quorum. Closing either snapshot closes both. */
+    Snapshot unconfirmed() {
+        return unconfirmedAt(origin.revision);
+    }
+
+    /** Returns the same content as {@link #unconfirmed} does, with another revision. */
+    Snapshot unconfirmedAt(long revision) {
+        Origin changed = new Origin(
+                origin.time,
+                origin.clusterId,
+                revision,
+                origin.etcdVersion,
+                Quorum.UNCONFIRMED,
+                origin.memberId,
+                origin.members);
+        return new Snapshot(changed, content, digest, database);
+    }
+
+    DatabaseSummary database() {
+        return database;
     }
 
     Origin origin() {

@@ -1,15 +1,22 @@
 package io.github.rollcall.etcdcluster.backup;
 
+import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.etcd.EtcdMaintenance;
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Snapshot.Quorum;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.SnapshotDigest;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,23 +56,69 @@ final class SnapshotTaker {
                 .map(report -> receive(member, report, report.revision(), Quorum.UNCONFIRMED)));
     }
 
+    /** Makes a snapshot from the database file of a member whose etcd cannot send one. */
+    Snapshot takeFile(Path database, EtcdMembership cluster, long memberId, String version) {
+        Snapshot.Origin origin = new Snapshot.Origin(
+                Instant.now(), cluster.clusterId(), 0, version, Quorum.UNCONFIRMED, memberId, cluster.members());
+        try (FileChannel file = FileChannel.open(database)) {
+            FileRange content = new FileRange(file, 0, file.size());
+            Snapshot snapshot = receive(origin, content.length(), out -> {
+                MessageDigest sha256 = SnapshotDigest.sha256();
+                content.copyTo(new DigestOutputStream(out, sha256));
+                out.write(sha256.digest());
+            });
+            return snapshot.unconfirmedAt(snapshot.database().revision());
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot read the member's database", e);
+        }
+    }
+
+    /** Returns the state of the member that {@link #take} would use, with the revision that a quorum confirms. */
+    EtcdMaintenance.Report inspect(List<URI> members) {
+        return fromFirst(members, member -> {
+            long revision = member.confirmedRevision();
+            EtcdMaintenance.Report report = member.report();
+            return new EtcdMaintenance.Report(
+                    report.clusterId(),
+                    report.memberId(),
+                    report.leaderId(),
+                    revision,
+                    report.version(),
+                    report.size(),
+                    report.sizeInUse(),
+                    report.hasErrors());
+        });
+    }
+
     private Snapshot receive(EtcdMaintenance member, EtcdMaintenance.Report report, long revision, Quorum quorum) {
-        Snapshot.Origin origin =
-                new Snapshot.Origin(Instant.now(), report.clusterId(), revision, report.version(), quorum);
+        Snapshot.Origin origin = new Snapshot.Origin(
+                Instant.now(),
+                report.clusterId(),
+                revision,
+                report.version(),
+                quorum,
+                report.memberId(),
+                membersOf(member));
+        return receive(origin, report.size(), member::snapshot);
+    }
+
+    private Snapshot receive(Snapshot.Origin origin, long size, Snapshot.Source source) {
         try {
-            checkSpace(report.size());
-            return Snapshot.receive(origin, directory, member::snapshot);
+            checkSpace(size);
+            return Snapshot.receive(origin, directory, source);
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot write the snapshot to --backup-temp-dir", e);
         }
     }
 
-    /** Returns the state of the member that {@link #take} would use. */
-    EtcdMaintenance.Report inspect(List<URI> members) {
-        return fromFirst(members, member -> {
-            member.confirmedRevision();
-            return member.report();
-        });
+    /** A backup without the list of members is better than no backup. */
+    private static List<EtcdMember> membersOf(EtcdMaintenance member) {
+        try {
+            return member.members().members();
+        } catch (RollcallException e) {
+            Log.of("backup").warn("the backup will not name the cluster's members: " + e.getMessage());
+            return List.of();
+        }
     }
 
     private <T> T fromFirst(List<URI> members, Function<EtcdMaintenance, T> action) {
@@ -76,7 +129,7 @@ final class SnapshotTaker {
             } catch (RollcallException e) {
                 failures.add(e);
                 if (failures.size() < members.size()) {
-                    Log.of("backup").info("trying the next member: " + e.getMessage());
+                    logFailure(e);
                 }
             }
         }
@@ -84,6 +137,16 @@ final class SnapshotTaker {
         throw failures.stream()
                 .min(Comparator.comparing(RollcallException::isTransient))
                 .orElseGet(() -> new RollcallException(ExitCode.UNAVAILABLE, "no etcd member has a quorum"));
+    }
+
+    /** A damaged database needs attention even if another member provides the backup. */
+    private static void logFailure(RollcallException failure) {
+        String message = "trying the next member: " + failure.getMessage();
+        if (failure.exit() == ExitCode.DATA) {
+            Log.of("backup").warn(message);
+        } else {
+            Log.of("backup").info(message);
+        }
     }
 
     private void checkSpace(long size) throws IOException {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.tool.ExitCode;
@@ -15,12 +17,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,25 @@ class S3BackupStoreTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    /** 0.3.0 stored such snapshots, whose digest is valid. */
+    @Test
+    void aDamagedDatabaseIsNeitherStoredNorDownloaded() {
+        byte[] database = TestDatabase.of(7, 100);
+        Arrays.fill(database, 3 * 4096, 4 * 4096, (byte) 0);
+        byte[] bytes = TestDatabase.withDigest(database);
+
+        assertThatThrownBy(() -> upload(store, bytes)).hasMessageContaining("is damaged and was not uploaded: page 3");
+        assertThat(store.list()).isEmpty();
+
+        String digest = HexFormat.of().formatHex(bytes, database.length, database.length + 8);
+        put("etcd/" + NAME.replace("0123456789abcdef", digest), bytes);
+        RollcallException failure = catchThrowableOfType(
+                RollcallException.class, () -> store.download(store.list().get(0), folder.resolve("copy")));
+        assertThat(failure.exit()).isEqualTo(ExitCode.DATA);
+        assertThat(failure).hasMessageContaining("is damaged: page 3");
+        assertThat(folder).isEmptyDirectory();
+    }
+
     @Test
     void everyPageOfTheListingIsRead() {
         try (AwsProxy proxy = AwsProxy.before(moto)) {
@@ -202,7 +222,8 @@ class S3BackupStoreTest {
         AwsClients.Settings settings = new AwsClients.Settings(Moto.REGION, endpoint, Duration.ofSeconds(60), 0);
         Map<String, String> environment = Map.of("AWS_EC2_METADATA_DISABLED", "true");
         AwsClients clients = new AwsClients(settings, new InstanceMetadataClient(environment), environment);
-        return S3BackupStore.open(clients, BackupLocation.parse("s3://" + bucket + "/etcd"), kmsKey);
+        Encryption encryption = kmsKey == null ? new Encryption.S3Managed() : new Encryption.Kms(kmsKey);
+        return S3BackupStore.open(clients, BackupLocation.parse("s3://" + bucket + "/etcd"), encryption);
     }
 
     private Backup upload(BackupStore to, byte[] bytes) throws IOException {
@@ -231,11 +252,7 @@ class S3BackupStoreTest {
                 .formatted(bucket, truncated, name);
     }
 
-    private static byte[] snapshotBytes(int size) throws Exception {
-        byte[] database = new byte[size];
-        new Random(size).nextBytes(database);
-        byte[] bytes = Arrays.copyOf(database, size + 32);
-        System.arraycopy(MessageDigest.getInstance("SHA-256").digest(database), 0, bytes, size, 32);
-        return bytes;
+    private static byte[] snapshotBytes(int size) {
+        return TestDatabase.withDigest(TestDatabase.of(7, size));
     }
 }
