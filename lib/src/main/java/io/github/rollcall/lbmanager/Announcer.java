@@ -6,13 +6,15 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.announce.AnnouncedKey;
 import io.github.rollcall.lbmanager.internal.announce.Announcement;
-import io.github.rollcall.lbmanager.internal.announce.MemberProbe;
-import io.github.rollcall.lbmanager.internal.reconcile.DnsChanges;
+import io.github.rollcall.lbmanager.internal.announce.ApiMemberSource;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.membership.internal.observe.MemberWait;
+import io.github.rollcall.membership.internal.observe.Propagation;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
 import io.github.rollcall.process.Monitoring;
@@ -22,7 +24,6 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class Announcer implements Monitored {
     private final LoadBalancerApis apis;
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
-    private final Announcement.Readiness readiness;
+    private final Announcement.LaunchHook launchHook;
     private volatile @Nullable Announcement announcement;
 
     /**
@@ -45,7 +46,7 @@ public final class Announcer implements Monitored {
      * @param text the key as {@link #withMember} returns it
      */
     public Announcer(String text, LoadBalancerApis apis, Shutdown shutdown) {
-        this(text, apis, shutdown, Lifecycle.none(), Announcement.Readiness.KEY_WRITTEN);
+        this(text, apis, shutdown, Lifecycle.none(), Announcement.LaunchHook.NONE);
     }
 
     /**
@@ -64,9 +65,7 @@ public final class Announcer implements Monitored {
                 balancers.apis(),
                 shutdown,
                 hooks.lifecycle(leave, balancers.identity(), balancers.clients()),
-                hooks.hasLaunchHook()
-                        ? Announcement.Readiness.KEY_WRITTEN_THEN_HOOK
-                        : Announcement.Readiness.KEY_WRITTEN);
+                hooks.hasLaunchHook() ? Announcement.LaunchHook.WAITING : Announcement.LaunchHook.NONE);
     }
 
     private Announcer(
@@ -74,13 +73,13 @@ public final class Announcer implements Monitored {
             LoadBalancerApis apis,
             Shutdown shutdown,
             Lifecycle lifecycle,
-            Announcement.Readiness readiness) {
+            Announcement.LaunchHook launchHook) {
         MemberKey.parse(text);
         this.text = text;
         this.apis = apis;
         this.shutdown = shutdown;
         this.lifecycle = lifecycle;
-        this.readiness = readiness;
+        this.launchHook = launchHook;
     }
 
     /**
@@ -126,19 +125,21 @@ public final class Announcer implements Monitored {
         Log log = Log.of(text);
         if (id.kind() == LoadBalancerId.Kind.ROUTE53
                 && !waits.linger.isZero()
-                && waits.linger.compareTo(DnsChanges.USUAL_PROPAGATION) <= 0) {
+                && waits.linger.compareTo(Propagation.USUAL_TIME) <= 0) {
             log.warn(
                     "--linger is too short for Route 53: allow 60s for the change plus the TTL of the record",
                     "linger",
                     waits.linger);
         }
-        DnsChanges dnsChanges =
-                new DnsChanges(new ManagerStateStore(etcd, configPath, UnaryOperator.identity()), System::nanoTime);
         Announcement running = new Announcement(
                 new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
-                new MemberProbe(id, key.member(), apis, dnsChanges, log),
-                new Announcement.Waits(waits.timing.ttl, waits.drainTimeout, waits.linger),
-                waits.untilInService ? Announcement.Readiness.IN_SERVICE : readiness,
+                new MemberWait(new ApiMemberSource(apis), DnsChangeLog.in(etcd, configPath), System::nanoTime),
+                new Announcement.Waits(
+                        waits.untilInService ? Announcement.Readiness.IN_SERVICE : Announcement.Readiness.KEY_WRITTEN,
+                        launchHook,
+                        waits.timing.ttl,
+                        waits.drainTimeout,
+                        waits.linger),
                 lifecycle,
                 shutdown,
                 monitoring);

@@ -6,14 +6,17 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.etcd.LeaderElection;
+import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.ManagerRecords;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +34,7 @@ import java.util.function.UnaryOperator;
  *                                                           names the members that lbmanager itself added, with
  *                                                           --policy owned only: {"owned":["i-1"]}
  * /rollcall/lbmanager/lbManager/dns-change/route53/...      the ID of the last Route 53 change that added an address
+ * /rollcall/lbmanager/lbManager/dns-removal/route53/...     the ID of the last Route 53 change that removed an address
  * /rollcall/lbmanager/lbManager/cluster                     the id of the etcd cluster that removals are made for
  * /rollcall/lbmanager/lbManager/leader                      see {@link LeaderElection}
  * </pre>
@@ -40,6 +44,7 @@ import java.util.function.UnaryOperator;
  */
 final class ManagerStateStore implements ManagerRecords {
     private static final Gson GSON = new Gson();
+    private static final Duration REMOVAL_RECORD_TTL = Duration.ofMinutes(15);
 
     private record Managed(List<String> owned) {}
 
@@ -101,20 +106,23 @@ final class ManagerStateStore implements ManagerRecords {
         write(etcd.transaction().delete(key("managed/", balancer)).delete(key("dns-change/", balancer)));
     }
 
-    /** Returns the ID of the last Route 53 change that added an address to a name. */
     @Override
-    public Optional<String> dnsChange(LoadBalancerId name) {
-        return etcd.get(key("dns-change/", name)).map(EtcdEntry::value).filter(id -> id.matches("[\\w-]{1,128}"));
+    public Optional<String> lastDnsAddition(LoadBalancerId name) {
+        return DnsChangeLog.in(etcd, configPath).last(DnsChangeLog.Kind.ADDITION, name.toString());
     }
 
     @Override
-    public void saveDnsChange(LoadBalancerId name, String changeId) {
-        write(etcd.transaction().put(key("dns-change/", name), changeId));
+    public void saveDnsChange(DnsChangeLog.Kind kind, LoadBalancerId name, String changeId) {
+        // The record of a removal must outlive the release of the name, so a lease deletes it.
+        long lease = kind == DnsChangeLog.Kind.REMOVAL
+                ? Lease.grant(etcd, REMOVAL_RECORD_TTL).id()
+                : 0;
+        write(etcd.transaction().put(kind.key(configPath, name.toString()), changeId, lease));
     }
 
     @Override
-    public void removeDnsChange(LoadBalancerId name) {
-        write(etcd.transaction().delete(key("dns-change/", name)));
+    public void removeDnsChange(DnsChangeLog.Kind kind, LoadBalancerId name) {
+        write(etcd.transaction().delete(kind.key(configPath, name.toString())));
     }
 
     /** The cluster id that removals are made for, or empty. */

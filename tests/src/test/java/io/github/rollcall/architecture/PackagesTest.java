@@ -122,6 +122,7 @@ class PackagesTest {
                 "lifecycle",
                 "lbmanager.api",
                 "lbmanager.internal.check",
+                "membership.internal.observe",
                 "etcdcluster",
                 "clustercron.internal.election");
     }

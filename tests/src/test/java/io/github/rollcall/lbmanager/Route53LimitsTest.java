@@ -14,6 +14,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.DnsChanges;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.internal.observe.Propagation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -179,17 +180,17 @@ class Route53LimitsTest extends LbManagerFixture {
         try (EtcdConnection connection = etcd.connect()) {
             DnsChanges changes =
                     new DnsChanges(new ManagerStateStore(connection, "/lbManager", UnaryOperator.identity()), now::get);
-            DnsChanges.Propagation unknownId = changes.poll(dns, name, new DnsChanges.Propagation.Unidentified(0));
+            Propagation unknownId = changes.poll(dns, name, new Propagation.Unidentified(0));
             changes.replace(dns, name, Set.of(new Member("10.0.0.1", null)), Set.of());
-            DnsChanges.Propagation denied = changes.poll(dns, name, unknownId);
-            assertThat(unknownId).isInstanceOf(DnsChanges.Propagation.Unidentified.class);
-            assertThat(denied).isInstanceOf(DnsChanges.Propagation.Unobservable.class);
+            Propagation denied = changes.poll(dns, name, unknownId);
+            assertThat(unknownId).isInstanceOf(Propagation.Unidentified.class);
+            assertThat(denied).isInstanceOf(Propagation.Unobservable.class);
 
             deleteAll("/rollcall/");
-            now.set(DnsChanges.USUAL_PROPAGATION.toNanos());
+            now.set(Propagation.USUAL_TIME.toNanos());
 
             assertThat(List.of(changes.poll(dns, name, unknownId), changes.poll(dns, name, denied)))
-                    .containsOnly(new DnsChanges.Propagation.Complete());
+                    .containsOnly(new Propagation.Presumed());
         }
     }
 }

@@ -8,8 +8,10 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -97,6 +99,11 @@ final class ClassicLoadBalancerApi implements LoadBalancerApi {
         @Override
         public MemberHealth health(Member member) {
             return balancer.health(member);
+        }
+
+        @Override
+        public Optional<Duration> drainTime() {
+            return balancer.drainTime();
         }
 
         @Override

@@ -1,9 +1,8 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
 import java.util.Locale;
-import software.amazon.awssdk.regions.PartitionMetadata;
-import software.amazon.awssdk.regions.Region;
 
 /**
  * What a load balancer is known by: the part of its keys that all its members share. @param name of Route 53
@@ -28,13 +27,7 @@ public record LoadBalancerId(Kind kind, String region, String name) implements C
     /** Of Route 53 the region is where its partition is at home: keys of several regions are of one record set. */
     public LoadBalancerId {
         if (kind == Kind.ROUTE53) {
-            region = switch (PartitionMetadata.of(Region.of(region)).id()) {
-                case "aws" -> "us-east-1";
-                case "aws-cn" -> "cn-north-1";
-                case "aws-us-gov" -> "us-gov-west-1";
-                // In the other partitions all keys are to name one region.
-                default -> region;
-            };
+            region = DnsChangeLog.homeRegion(region);
         }
     }
 

@@ -5,12 +5,12 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.membership.internal.observe.Route53Reads;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,15 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeInfo;
-import software.amazon.awssdk.services.route53.model.ChangeStatus;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 
 /**
@@ -40,11 +37,6 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 @NullMarked
 final class Route53Api implements DnsApi {
     private static final int PAGE = 300;
-    /** This many simple record sets of a name include its A, AAAA and CNAME sets. */
-    private static final String SETS_OF_ONE_NAME = "8";
-
-    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-
     /** An edit that waits for its zone. */
     private record Request(LoadBalancerId name, NameRecords.Edit edit, CompletableFuture<Optional<String>> changeId) {}
 
@@ -88,7 +80,7 @@ final class Route53Api implements DnsApi {
             byName.put(name, byDomain.computeIfAbsent(name.domain(), NameRecords::new));
         }
         for (ResourceRecordSet set : list(names.iterator().next().zone(), byDomain.keySet())) {
-            NameRecords records = byDomain.get(plain(set.name()));
+            NameRecords records = byDomain.get(Route53Reads.plain(set.name()));
             if (records != null) {
                 records.add(set);
             }
@@ -101,7 +93,7 @@ final class Route53Api implements DnsApi {
         if (domains.size() <= pageCounts.getOrDefault(zone, 1)) {
             return domains.stream()
                     .map(domain -> AwsErrors.translate(() -> client.listResourceRecordSets(
-                            r -> r.hostedZoneId(zone).startRecordName(domain).maxItems(SETS_OF_ONE_NAME))))
+                            r -> r.hostedZoneId(zone).startRecordName(domain).maxItems(Route53Reads.SETS_OF_ONE_NAME))))
                     .flatMap(response -> response.resourceRecordSets().stream())
                     .toList();
         }
@@ -112,13 +104,6 @@ final class Route53Api implements DnsApi {
                 .toList());
         pageCounts.put(zone, (all.size() + PAGE - 1) / PAGE);
         return all;
-    }
-
-    /** Removes the final dot from a name that Route 53 returned, and decodes octal escapes such as {@code \052}. */
-    static String plain(String name) {
-        return ESCAPE.matcher(name.endsWith(".") ? name.substring(0, name.length() - 1) : name)
-                .replaceAll(m -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(m.group(1), 8))))
-                .toLowerCase(Locale.ROOT);
     }
 
     @Override
@@ -133,17 +118,7 @@ final class Route53Api implements DnsApi {
 
     @Override
     public boolean isInSync(String changeId) {
-        try {
-            ChangeInfo change = AwsErrors.translate(() -> client.getChange(r -> r.id(changeId)))
-                    .changeInfo();
-            return change != null && change.status() == ChangeStatus.INSYNC;
-        } catch (RollcallException f) {
-            // Route 53 forgets old changes.
-            if (AwsErrors.code(f).equals("NoSuchChange")) {
-                return true;
-            }
-            throw f;
-        }
+        return Route53Reads.isInSync(client, changeId);
     }
 
     private Optional<String> submit(LoadBalancerId name, NameRecords.Edit edit) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.Route53Reads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -107,7 +108,7 @@ class Route53ApiTest extends LoadBalancerApiScene {
         "WWW.Example.COM.,www.example.com"
     })
     void namesAreReadAsRoute53EscapesThem(String written, String plain) {
-        assertThat(Route53Api.plain(written)).isEqualTo(plain);
+        assertThat(Route53Reads.plain(written)).isEqualTo(plain);
     }
 
     @Test

@@ -1,17 +1,17 @@
 package io.github.rollcall.lbmanager.internal.announce;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
-import io.github.rollcall.loadbalancer.HealthWaiter;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.observe.Goal;
+import io.github.rollcall.membership.internal.observe.MemberWait;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -24,16 +24,21 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Announcement {
-    /** When the daemon reports that it is ready, and whether it watches the member's health. */
+    /** When the daemon reports that it is ready. */
     public enum Readiness {
         KEY_WRITTEN,
-        /** The daemon is ready once the key is written. The launch hook is completed once the member is in service. */
-        KEY_WRITTEN_THEN_HOOK,
         IN_SERVICE
     }
 
-    /** The values of {@code --ttl}, {@code --drain-timeout} and {@code --linger}. */
-    public record Waits(Duration ttl, Duration drainTimeout, Duration linger) {}
+    /** Whether a launch hook waits for the member to be in service. */
+    public enum LaunchHook {
+        NONE,
+        WAITING
+    }
+
+    /** The options that decide what is waited for, and for how long. */
+    public record Waits(
+            Readiness readiness, LaunchHook launchHook, Duration ttl, Duration drainTimeout, Duration linger) {}
 
     private enum Phase {
         JOINING,
@@ -42,13 +47,11 @@ public final class Announcement {
         OUT
     }
 
-    private static final Duration FIRST_POLL = Duration.ofMillis(250);
     private static final Duration FOREVER = Duration.ofDays(36_500);
 
     private final AnnouncedKey key;
-    private final MemberProbe probe;
+    private final MemberWait observer;
     private final Waits waits;
-    private final Readiness readiness;
     private final Lifecycle lifecycle;
     private final Shutdown shutdown;
     private final Monitoring monitoring;
@@ -61,16 +64,15 @@ public final class Announcement {
 
     public Announcement(
             AnnouncedKey key,
-            MemberProbe probe,
+            MemberWait observer,
             Waits waits,
-            Readiness readiness,
             Lifecycle lifecycle,
             Shutdown shutdown,
             Monitoring monitoring) {
         this.key = key;
-        this.probe = probe;
+        this.observer = observer;
         this.waits = waits;
-        this.readiness = readiness;
+
         this.lifecycle = lifecycle;
         this.shutdown = shutdown;
         this.monitoring = monitoring;
@@ -108,12 +110,12 @@ public final class Announcement {
             return;
         }
         log.info("announced", "ttl", waits.ttl());
-        if (readiness != Readiness.IN_SERVICE) {
-            becomeReady();
+        if (waits.readiness() == Readiness.IN_SERVICE && !awaitHealth(Goal.IN_SERVICE_OR_UNUSED)) {
+            return;
         }
-        if (readiness != Readiness.KEY_WRITTEN && awaitInService()) {
+        becomeReady();
+        if (waits.launchHook() == LaunchHook.WAITING && awaitHealth(Goal.IN_SERVICE)) {
             lifecycle.report(Progress.IN_SERVICE);
-            becomeReady();
         }
     }
 
@@ -126,16 +128,16 @@ public final class Announcement {
     }
 
     /** Returns false if the wait was ended by a notice or a stop. */
-    private boolean awaitInService() {
-        long start = System.nanoTime();
-        probe.reset();
-        if (!poll(probe::isInService, this::mustLeave, FOREVER)) {
-            return false;
+    private boolean awaitHealth(Goal goal) {
+        MemberWait.Outcome outcome = observe(goal, FOREVER, this::mustLeave);
+        if (outcome instanceof MemberWait.Outcome.Presumed presumed) {
+            log.warn("could not confirm that the member is in service; continuing", "reason", presumed.reason());
         }
-        // After a restart the member may just have been deregistered, which AWS does not show immediately.
-        Duration remaining = ReconcileLoop.LISTING_DELAY.minusNanos(System.nanoTime() - start);
-        return remaining.isNegative()
-                || (!await(this::mustLeave, remaining) && poll(probe::isInService, this::mustLeave, FOREVER));
+        return !(outcome instanceof MemberWait.Outcome.Cancelled) && !mustLeave();
+    }
+
+    private MemberWait.Outcome observe(Goal goal, Duration timeout, BooleanSupplier isCancelled) {
+        return observer.until(goal, List.of(MemberKey.parse(key.text())), timeout, delay -> !await(isCancelled, delay));
     }
 
     /** Leaves because of a notice. A stop does not shorten this, but the end of the notice does. */
@@ -153,12 +155,17 @@ public final class Announcement {
         } else {
             log.info("not announcing", "reason", absent.reason());
         }
+        finishLeaving();
+    }
+
+    /** Waits for the drain if a termination hook depends on it, and lingers. The end of the notice cancels both. */
+    private void finishLeaving() {
         BooleanSupplier hasReturned = () -> !isAbsent();
         if (lifecycle.hasTerminationHook()) {
             // An earlier process may have announced the member, so this one drains and lingers in any case.
             mayHaveTraffic = true;
-            if (!poll(probe::isDrainOver, hasReturned, waits.drainTimeout()) && isAbsent()) {
-                log.warn("the member is not drained after --drain-timeout; continuing", "after", waits.drainTimeout());
+            if (!awaitDrain(hasReturned)) {
+                return;
             }
         }
         linger(hasReturned);
@@ -166,6 +173,24 @@ public final class Announcement {
             phase = Phase.OUT;
             lifecycle.report(Progress.OUT);
         }
+    }
+
+    /** Returns false if the wait was cancelled. */
+    private boolean awaitDrain(BooleanSupplier isCancelled) {
+        MemberWait.Outcome outcome = observe(Goal.DRAINED, waits.drainTimeout(), isCancelled);
+        if (outcome instanceof MemberWait.Outcome.Observed) {
+            log.info("drained");
+        } else if (outcome instanceof MemberWait.Outcome.Presumed presumed) {
+            log.warn("could not confirm the drain; continuing", "reason", presumed.reason());
+        } else if (outcome instanceof MemberWait.Outcome.TimedOut late) {
+            log.warn(
+                    "the member is not drained after --drain-timeout; continuing",
+                    "after",
+                    waits.drainTimeout(),
+                    "reason",
+                    late.reason());
+        }
+        return !(outcome instanceof MemberWait.Outcome.Cancelled);
     }
 
     private int stop() {
@@ -177,7 +202,12 @@ public final class Announcement {
             log.info("withdrawn", "reason", reason);
         }
         linger(() -> false);
-        lifecycle.report(Progress.OUT);
+        if (!lifecycle.hasTerminationHook()) {
+            lifecycle.report(Progress.OUT);
+        } else if (phase != Phase.OUT && isAbsent() && awaitDrain(() -> !isAbsent())) {
+            // The notice arrived during the stop. Without a notice nothing is reported, because no drain was observed.
+            lifecycle.report(Progress.OUT);
+        }
         shutdown.throwFailure();
         return isWithdrawn ? ExitCode.OK : ExitCode.TEMPORARY;
     }
@@ -211,18 +241,6 @@ public final class Announcement {
     /** A short notice may have withdrawn the key and ended already. The member then has to join again. */
     private boolean mustLeave() {
         return shutdown.isRequested() || isAbsent() || key.isSuspended();
-    }
-
-    /** Polls with a growing interval. Returns true if the condition holds before the wait is cancelled or times out. */
-    private boolean poll(BooleanSupplier condition, BooleanSupplier isCancelled, Duration timeout) {
-        long start = System.nanoTime();
-        for (Duration interval = FIRST_POLL; !condition.getAsBoolean(); interval = HealthWaiter.longer(interval)) {
-            Duration remaining = timeout.minusNanos(System.nanoTime() - start);
-            if (remaining.isNegative() || await(isCancelled, Collections.min(List.of(interval, remaining)))) {
-                return false;
-            }
-        }
-        return !isCancelled.getAsBoolean();
     }
 
     /** Waits for a condition that can change only with an event. Returns false if the timeout passes first. */

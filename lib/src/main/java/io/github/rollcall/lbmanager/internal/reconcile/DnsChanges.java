@@ -1,43 +1,21 @@
 package io.github.rollcall.lbmanager.internal.reconcile;
 
-import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.membership.internal.observe.Propagation;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Tracks whether an added address has reached Route 53's name servers. Route 53 lists a change immediately, but reports its
- * propagation only to a caller that knows the change's ID. The leader therefore records the ID in etcd, where {@code announce}
- * and the next leader find it. It is thread-safe.
- */
+/** Changes the addresses of domain names, and records each change for those who wait for it. It is thread-safe. */
 @NullMarked
 public final class DnsChanges {
-    /** AWS documents that changes generally propagate within this time. It is used if the status cannot be requested. */
-    public static final Duration USUAL_PROPAGATION = Duration.ofSeconds(60);
-
-    /** The progress of one wait. Times are values of {@link System#nanoTime()} and tell when the address was first listed. */
-    public sealed interface Propagation {
-        /** The ID of the change is not known yet. */
-        record Unidentified(long since) implements Propagation {}
-
-        /** Route 53 has not reported the change as {@code INSYNC} yet. */
-        record Pending(long since, String changeId) implements Propagation {}
-
-        /** IAM does not allow {@code GetChange}, so only time can tell. */
-        record Unobservable(long since) implements Propagation {}
-
-        /** All name servers return the address. */
-        record Complete() implements Propagation {}
-    }
-
     private final ManagerRecords store;
     private final LongSupplier nanoTime;
 
@@ -48,10 +26,14 @@ public final class DnsChanges {
 
     /** Adds and removes addresses in one change, and records the ID of the change. */
     public void replace(DnsApi dns, LoadBalancerId name, Set<Member> add, Set<Member> remove) {
-        // The previous ID is deleted first. Whoever sees the new address then cannot mistake an older change for this
+        List<DnsChangeLog.Kind> kinds = Stream.of(DnsChangeLog.Kind.values())
+                .filter(kind -> !(kind == DnsChangeLog.Kind.ADDITION ? add : remove).isEmpty())
+                .toList();
+        // The previous ID is deleted first, so a client that sees the result cannot mistake an older change for this
         // one.
-        update(name, () -> store.removeDnsChange(name));
-        dns.replace(name, add, remove).ifPresent(id -> update(name, () -> store.saveDnsChange(name, id)));
+        kinds.forEach(kind -> update(name, () -> store.removeDnsChange(kind, name)));
+        dns.replace(name, add, remove)
+                .ifPresent(id -> kinds.forEach(kind -> update(name, () -> store.saveDnsChange(kind, name, id))));
     }
 
     /** An unreachable etcd must not prevent the change. Without the ID, a waiter falls back to the usual time. */
@@ -64,53 +46,12 @@ public final class DnsChanges {
     }
 
     /**
-     * Advances a wait. The address must already be listed. The first ID that is found is kept, so later changes to the same name
-     * do not prolong the wait.
+     * Advances the wait for an added address, which must already be listed.
      *
      * @throws RollcallException if etcd or Route 53 is temporarily unavailable
      */
     public Propagation poll(DnsApi dns, LoadBalancerId name, Propagation progress) {
-        if (progress instanceof Propagation.Unidentified unidentified) {
-            long since = unidentified.since();
-            return changeId(name)
-                    .map(id -> requestStatus(dns, name, new Propagation.Pending(since, id)))
-                    .orElseGet(() -> completeIfOld(since, progress));
-        }
-        if (progress instanceof Propagation.Pending pending) {
-            return requestStatus(dns, name, pending);
-        }
-        return progress instanceof Propagation.Unobservable blind ? completeIfOld(blind.since(), progress) : progress;
-    }
-
-    private Optional<String> changeId(LoadBalancerId name) {
-        try {
-            return store.dnsChange(name);
-        } catch (RollcallException e) {
-            // The etcd user of an announcing host may have access to its own keys only.
-            if (e.exit() == ExitCode.REFUSED) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    private Propagation requestStatus(DnsApi dns, LoadBalancerId name, Propagation.Pending pending) {
-        try {
-            return dns.isInSync(pending.changeId()) ? new Propagation.Complete() : pending;
-        } catch (RollcallException e) {
-            if (!AwsErrors.isDenied(e)) {
-                throw e;
-            }
-            Log.of(name.toString())
-                    .warn(
-                            "the IAM policy does not allow route53:GetChange; waiting a fixed time instead",
-                            "for",
-                            USUAL_PROPAGATION);
-            return completeIfOld(pending.since(), new Propagation.Unobservable(pending.since()));
-        }
-    }
-
-    private Propagation completeIfOld(long since, Propagation otherwise) {
-        return nanoTime.getAsLong() - since >= USUAL_PROPAGATION.toNanos() ? new Propagation.Complete() : otherwise;
+        return progress.next(
+                () -> store.lastDnsAddition(name), dns::isInSync, nanoTime.getAsLong(), Log.of(name.toString()));
     }
 }

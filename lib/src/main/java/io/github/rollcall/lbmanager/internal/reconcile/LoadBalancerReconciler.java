@@ -15,6 +15,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Mana
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.membership.internal.observe.Propagation;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
@@ -195,9 +196,9 @@ public final class LoadBalancerReconciler {
             if (isInService && apis.apply(id) instanceof DnsApi dns) {
                 pending = pending.with(dnsChanges.poll(dns, id, pending.propagation()));
                 // Without GetChange the wait ends after 60 seconds. A shorter timeout would never let a switch finish.
-                isFixedWait = pending.propagation() instanceof DnsChanges.Propagation.Unidentified
-                        || pending.propagation() instanceof DnsChanges.Propagation.Unobservable;
-                isInService = pending.propagation() instanceof DnsChanges.Propagation.Complete;
+                isFixedWait = pending.propagation() instanceof Propagation.Unidentified
+                        || pending.propagation() instanceof Propagation.Unobservable;
+                isInService = pending.propagation().isOver();
             }
             if (isInService) {
                 state.switchOverFinished();
@@ -225,7 +226,7 @@ public final class LoadBalancerReconciler {
                 state.released("its record was deleted from etcd");
                 return DONE;
             }
-            Map<Member, RollcallException> refused = send(plan.deregister(), LoadBalancer::deregister);
+            Map<Member, RollcallException> refused = remove(plan.deregister());
             recordChange(Set.of(), Sets.difference(plan.deregister(), refused.keySet()));
             if (!refused.isEmpty()) {
                 throw refused.values().iterator().next();
@@ -279,6 +280,16 @@ public final class LoadBalancerReconciler {
                 store.saveOwned(id, owned);
                 state.recorded(owned);
             }
+        }
+
+        /** Returns the members that AWS refuses to deregister. */
+        private Map<Member, RollcallException> remove(Set<Member> members) {
+            if (apis.apply(id) instanceof DnsApi dns) {
+                state.changeStarted();
+                dnsChanges.replace(dns, id, Set.of(), members);
+                return Map.of();
+            }
+            return send(members, LoadBalancer::deregister);
         }
 
         /** Sends a change in batches, and returns the members that AWS refuses. */

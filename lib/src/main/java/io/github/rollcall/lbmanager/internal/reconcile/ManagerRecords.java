@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager.internal.reconcile;
 import io.github.rollcall.lbmanager.DesiredMembers;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Collection;
 import java.util.Optional;
@@ -24,9 +25,12 @@ public interface ManagerRecords {
     /** Deletes those of the keys that have not been written again. */
     void deleteUnchanged(Collection<DesiredMembers.Key> keys);
 
-    Optional<String> dnsChange(LoadBalancerId name);
+    /** Returns the ID of the last Route 53 change that added an address to a name. */
+    Optional<String> lastDnsAddition(LoadBalancerId name);
 
-    void saveDnsChange(LoadBalancerId name, String changeId);
+    /** Records the ID of a Route 53 change for {@link DnsChangeLog}. */
+    void saveDnsChange(DnsChangeLog.Kind kind, LoadBalancerId name, String changeId);
 
-    void removeDnsChange(LoadBalancerId name);
+    /** Deletes the ID of the last Route 53 change of a kind. */
+    void removeDnsChange(DnsChangeLog.Kind kind, LoadBalancerId name);
 }

@@ -5,6 +5,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.RequestBudget;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.MemberWait;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
@@ -38,8 +39,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ReconcileLoop {
-    /** AWS may list a deregistered member for this long. */
-    public static final Duration LISTING_DELAY = Duration.ofSeconds(10);
     /** The backoff for failures that an operator has to correct. Every resync retries them too. */
     private static final RetryPolicies REJECTED = new RetryPolicies(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
@@ -207,7 +206,7 @@ public final class ReconcileLoop {
         LoadBalancerState state = states.get(id);
         if (state != null
                 && isReleased(state)
-                && state.snapshot().lastSuccess().plus(LISTING_DELAY).isBefore(clock.instant())) {
+                && state.snapshot().lastSuccess().plus(MemberWait.LISTING_DELAY).isBefore(clock.instant())) {
             states.remove(id);
         }
     }

@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.internal.reconcile;
 
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.Propagation;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -10,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
  * @param propagation how far the member's address has spread. It is used only for Route 53.
  */
 @NullMarked
-public record SwitchOver(Member member, long since, DnsChanges.Propagation propagation) {
+public record SwitchOver(Member member, long since, Propagation propagation) {
     static SwitchOver begin(Member member, long now) {
-        return new SwitchOver(member, now, new DnsChanges.Propagation.Unidentified(now));
+        return new SwitchOver(member, now, new Propagation.Unidentified(now));
     }
 
-    public SwitchOver with(DnsChanges.Propagation next) {
+    public SwitchOver with(Propagation next) {
         return new SwitchOver(member, since, next);
     }
 }
