@@ -1,5 +1,17 @@
 package io.github.rollcall.aws;
 
+import io.github.rollcall.aws.internal.access.ClientDetails;
+import io.github.rollcall.aws.internal.config.AwsConfiguration;
+import io.github.rollcall.aws.internal.config.AwsEnvironment;
+import io.github.rollcall.aws.internal.config.AwsFiles;
+import io.github.rollcall.aws.internal.config.BotoFiles;
+import io.github.rollcall.aws.internal.config.Configured;
+import io.github.rollcall.aws.internal.config.StandardEndpoints;
+import io.github.rollcall.aws.internal.credentials.CredentialCache;
+import io.github.rollcall.aws.internal.credentials.CredentialChain;
+import io.github.rollcall.aws.internal.credentials.CredentialFetcher;
+import io.github.rollcall.aws.internal.credentials.CredentialSource;
+import io.github.rollcall.aws.internal.credentials.StsClients;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.DaemonThreads;
@@ -7,9 +19,12 @@ import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.net.HostNetwork;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,19 +35,18 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.core.SdkSystemSetting;
-import software.amazon.awssdk.core.interceptor.Context;
-import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
 
 /**
  * Creates and keeps one SDK client per service and region, and counts their calls. It is thread-safe.
  *
  * <p>Credentials, region and endpoints are resolved as the AWS CLI resolves them. If the configured source of
- * credentials fails, the call fails. It is never made with another identity.
+ * credentials fails, the call fails. It is never made with another identity, except that the instance role
+ * replaces a key from a boto file that AWS does not know.
  */
 @NullMarked
 public final class AwsClients {
@@ -45,6 +59,11 @@ public final class AwsClients {
      * @param retries how often a call is repeated after a transient failure
      */
     public record Settings(@Nullable String region, @Nullable URI endpoint, Duration attemptTimeout, int retries) {}
+
+    static {
+        HostNetwork.preferReachableAddresses();
+        ClientDetails.setAccessor(clients -> clients.new Details());
+    }
 
     private final Settings settings;
     private final InstanceMetadataClient metadata;
@@ -170,21 +189,54 @@ public final class AwsClients {
             B builder, String region, ExecutionInterceptor... guards) {
         // The SDK may use the metadata service for settings of its own. It must not fall back to IMDSv1.
         System.setProperty(SdkSystemSetting.AWS_EC2_METADATA_V1_DISABLED.property(), "true");
-        configuration().check();
-        // Selecting the source reports an incomplete profile before any call is made.
-        selectedSource();
-        ClientFactory factory = new ClientFactory(settings, configuration(), environment.proxies(), new CallObserver());
-        return factory.create(builder, region, () -> resolveCredentials(factory, region), guards);
+        ClientFactory factory = factory();
+        boolean isGlobal = ClientFactory.service(builder).equals("Route53");
+        // STS is called in the region of the call, which must be up anyway. A global service has no such region.
+        Supplier<String> stsRegion = () -> isGlobal ? homeRegion(region) : region;
+        List<ExecutionInterceptor> interceptors = new ArrayList<>();
+        interceptors.add(new CallObserver(calls, credentials::origin, Optional.of(credentials)));
+        interceptors.addAll(List.of(guards));
+        return factory.create(builder, region, () -> resolveCredentials(factory, stsRegion), interceptors);
     }
 
-    private AwsCredentials resolveCredentials(ClientFactory factory, String region) {
+    private ClientFactory factory() {
+        configuration().check();
+        environment.proxies().proxy(AwsConfiguration.usesPlainHttp(environment) ? "http" : "https");
+        // Selecting the source reports an incomplete profile before any call is made.
+        selectedSource();
+        return new ClientFactory(settings, configuration(), environment.proxies());
+    }
+
+    /** Returns the configured region, or the region of the call if there is none in the same partition. */
+    private String homeRegion(String ofCall) {
         try {
-            // STS is called in the region of the call, which is in the right partition and which must be up anyway.
-            return credentials.get(source -> AwsErrors.configuring(
-                    () -> source.fetch(new CredentialFetcher(factory, region, metadata(), settings.attemptTimeout()))));
+            String home = region();
+            return StandardEndpoints.isSamePartition(home, ofCall) ? home : ofCall;
+        } catch (RollcallException e) {
+            Log.of("aws").trace(e);
+            return ofCall;
+        }
+    }
+
+    private AwsCredentials resolveCredentials(ClientFactory factory, Supplier<String> stsRegion) {
+        try {
+            return obtainCredentials(factory, stsRegion);
         } catch (RollcallException e) {
             throw new AwsErrors.NoCredentials(e);
         }
+    }
+
+    private AwsCredentials obtainCredentials(ClientFactory factory, Supplier<String> stsRegion) {
+        StsClients sts = new StsClients() {
+            @Override
+            public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
+                    B builder, AwsCredentialsProvider caller, Supplier<String> origin) {
+                return factory.createForCredentials(
+                        builder, stsRegion.get(), caller, new CallObserver(calls, origin, Optional.empty()));
+            }
+        };
+        return credentials.get(source -> AwsErrors.configuring(
+                () -> source.fetch(new CredentialFetcher(sts, metadata(), settings.attemptTimeout()))));
     }
 
     private CredentialSource selectedSource() {
@@ -221,26 +273,35 @@ public final class AwsClients {
         return known;
     }
 
-    /** Counts attempts, records the endpoint of a failed call, and discards credentials that AWS has rejected. */
-    private final class CallObserver implements ExecutionInterceptor {
+    private final class Details extends ClientDetails {
         @Override
-        public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
-            String operation = attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME);
-            int status = context.httpResponse().statusCode();
-            calls.computeIfAbsent(operation + " " + status, key -> new LongAdder())
-                    .increment();
-            Log.of("aws").debug("called", "operation", operation, "status", status);
+        public String regionOrigin() {
+            return configuredRegion().map(Configured::source).orElse("the metadata service");
         }
 
         @Override
-        public void onExecutionFailure(Context.FailedExecution context, ExecutionAttributes attributes) {
-            context.httpRequest()
-                    .ifPresent(request -> context.exception().addSuppressed(new AwsErrors.SentTo(request.getUri())));
-            // A rejected call to STS says nothing about the credentials that are in the cache.
-            boolean isSts = "STS".equalsIgnoreCase(attributes.getAttribute(SdkExecutionAttribute.SERVICE_NAME));
-            if (!isSts && AwsErrors.isAboutCredentials(context.exception())) {
-                credentials.invalidate();
-            }
+        public AwsCredentials credentials(String region) {
+            return obtainCredentials(AwsErrors.configuring(AwsClients.this::factory), () -> region);
+        }
+
+        @Override
+        public String credentialsOrigin() {
+            return credentials.origin();
+        }
+
+        @Override
+        public URI ec2Endpoint(String region) {
+            return AwsErrors.configuring(() -> factory().ec2Endpoint(region));
+        }
+
+        @Override
+        public ProxyVariables proxies() {
+            return environment.proxies();
+        }
+
+        @Override
+        public Duration timeout() {
+            return settings.attemptTimeout();
         }
     }
 }

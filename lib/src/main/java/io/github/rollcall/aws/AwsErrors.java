@@ -47,6 +47,24 @@ public final class AwsErrors {
         }
     }
 
+    /** Goes with a failed call, among its suppressed exceptions, and names the source of its credentials. */
+    static final class SignedWith extends Exception {
+        private static final long serialVersionUID = 1;
+
+        SignedWith(String origin) {
+            super(origin, null, false, false);
+        }
+    }
+
+    /** Goes with a call that AWS did not authenticate, if other credentials have replaced the ones that it used. */
+    static final class CredentialsReplaced extends Exception {
+        private static final long serialVersionUID = 1;
+
+        CredentialsReplaced() {
+            super(null, null, false, false);
+        }
+    }
+
     /** Carries a failure of the credential source through the SDK, as the type of exception that its callers expect. */
     static final class NoCredentials extends SdkClientException {
         private static final long serialVersionUID = 1;
@@ -65,7 +83,7 @@ public final class AwsErrors {
     /** Makes the call. @throws RollcallException with AWS's words, or transient for everything that is no answer of AWS's */
     public static <T> T translate(Supplier<T> call) {
         try {
-            return call.get();
+            return withCurrentCredentials(call);
         } catch (RollcallException e) {
             throw e;
         } catch (AwsServiceException e) {
@@ -79,6 +97,18 @@ public final class AwsErrors {
             Throwable bare = new Exception(problem.getClass().getSimpleName());
             bare.setStackTrace(problem.getStackTrace());
             throw new RollcallException(ExitCode.UNAVAILABLE, "the call to AWS failed: " + bare.getMessage(), bare);
+        }
+    }
+
+    /** The SDK's own retries keep the credentials of the first attempt, so the whole call is repeated. */
+    private static <T> T withCurrentCredentials(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (AwsServiceException e) {
+            if (Stream.of(e.getSuppressed()).noneMatch(CredentialsReplaced.class::isInstance)) {
+                throw e;
+            }
+            return call.get();
         }
     }
 
@@ -165,11 +195,17 @@ public final class AwsErrors {
             return new RollcallException(ExitCode.TEMPORARY, "throttled by AWS: " + words, e);
         }
         if (status == 401 || status == 403 || isAboutCredentials(e) || code.startsWith("AccessDenied")) {
-            String remedy = "; check the credentials and the policy";
-            return new RollcallException(ExitCode.REFUSED, "refused by AWS: " + words + remedy, e);
+            String origin = Stream.of(e.getSuppressed())
+                    .filter(SignedWith.class::isInstance)
+                    .map(signed -> "; the credentials came from " + signed.getMessage())
+                    .findFirst()
+                    .orElse("");
+            return RollcallException.withRemedy(
+                    ExitCode.REFUSED, "refused by AWS: " + words + origin, "check the credentials and the policy", e);
         }
         if (NOT_FOUND.contains(code)) {
-            return new RollcallException(ExitCode.CONFIG, "not found: " + words + "; check the name and the region", e);
+            return RollcallException.withRemedy(
+                    ExitCode.CONFIG, "not found: " + words, "check the name and the region", e);
         }
         if (NOT_NOW.contains(code)) {
             return new RollcallException(ExitCode.TEMPORARY, "not accepted by AWS: " + words, e);

@@ -1,5 +1,10 @@
 package io.github.rollcall.aws;
 
+import io.github.rollcall.aws.internal.config.AwsConfiguration;
+import io.github.rollcall.aws.internal.config.AwsEnvironment;
+import io.github.rollcall.aws.internal.config.AwsFiles;
+import io.github.rollcall.aws.internal.config.SdkProfileGuard;
+import io.github.rollcall.aws.internal.config.StandardEndpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -33,31 +38,53 @@ final class ClientFactory {
     private final AwsClients.Settings settings;
     private final AwsConfiguration configuration;
     private final ProxyVariables proxies;
-    private final ExecutionInterceptor observer;
 
-    ClientFactory(
-            AwsClients.Settings settings,
-            AwsConfiguration configuration,
-            ProxyVariables proxies,
-            ExecutionInterceptor observer) {
+    ClientFactory(AwsClients.Settings settings, AwsConfiguration configuration, ProxyVariables proxies) {
         this.settings = settings;
         this.configuration = configuration;
         this.proxies = proxies;
-        this.observer = observer;
     }
 
+    /** Builds a client for the calls of a tool. */
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
-            B builder, String region, AwsCredentialsProvider credentials, ExecutionInterceptor... guards) {
+            B builder, String region, AwsCredentialsProvider credentials, List<ExecutionInterceptor> interceptors) {
+        return build(builder, region, endpoint(service(builder), region), credentials, interceptors);
+    }
+
+    /** Builds a client that obtains credentials. As in the AWS CLI, {@code --endpoint-url} does not redirect its calls. */
+    <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C createForCredentials(
+            B builder, String region, AwsCredentialsProvider caller, ExecutionInterceptor observer) {
+        return build(builder, region, configuration.endpoint(service(builder), region), caller, List.of(observer));
+    }
+
+    /** Returns the endpoint that an SDK client for EC2 would use. */
+    URI ec2Endpoint(String region) {
+        return endpoint("Ec2", region).orElseGet(() -> {
+            boolean hasFipsName = configuration.usesFips() && !region.startsWith("us-gov-");
+            String host = StandardEndpoints.host(hasFipsName ? "ec2-fips" : "ec2", region);
+            boolean isDualStack = configuration.usesDualStack() || configuration.needsDualStack("Ec2", region);
+            return URI.create(
+                    "https://" + (isDualStack ? host.replaceFirst("amazonaws\\.com$", "api.aws") : host) + "/");
+        });
+    }
+
+    private Optional<URI> endpoint(String service, String region) {
+        return Optional.ofNullable(settings.endpoint()).or(() -> configuration.endpoint(service, region));
+    }
+
+    private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C build(
+            B builder,
+            String region,
+            Optional<URI> endpoint,
+            AwsCredentialsProvider credentials,
+            List<ExecutionInterceptor> interceptors) {
         return AwsErrors.configuring(() -> SdkProfileGuard.build(() -> {
-            // As in the AWS CLI, --endpoint-url does not redirect the calls that obtain credentials.
-            Optional.ofNullable(settings.endpoint())
-                    .filter(url -> !service(builder).equals("Sts"))
-                    .or(() -> configuration.endpoint(service(builder), region))
-                    .ifPresent(builder::endpointOverride);
+            endpoint.ifPresent(builder::endpointOverride);
             if (configuration.usesFips()) {
                 builder.fipsEnabled(true);
             }
-            if (configuration.usesDualStack()) {
+            if (configuration.usesDualStack()
+                    || (endpoint.isEmpty() && configuration.needsDualStack(service(builder), region))) {
                 builder.dualstackEnabled(true);
             }
             builder.region(Region.of(region)).credentialsProvider(credentials).overrideConfiguration(c -> {
@@ -65,9 +92,8 @@ final class ClientFactory {
                         .defaultProfileFile(configuration.sdkProfile())
                         .defaultProfileName("default")
                         .retryStrategy(retryStrategy())
-                        .addExecutionInterceptor(observer)
                         .addExecutionInterceptor(new AnswerCheck());
-                List.of(guards).forEach(c::addExecutionInterceptor);
+                interceptors.forEach(c::addExecutionInterceptor);
             });
             return connected(builder, settings.attemptTimeout(), proxies);
         }));
@@ -86,14 +112,16 @@ final class ClientFactory {
     }
 
     /** Returns the name of a service without spaces, such as {@code ElasticLoadBalancingV2}. */
-    private static String service(AwsClientBuilder<?, ?> builder) {
+    static String service(AwsClientBuilder<?, ?> builder) {
         return builder.getClass().getSimpleName().replaceAll("^Default|ClientBuilder$", "");
     }
 
     private RetryStrategy retryStrategy() {
         return AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(settings.retries() + 1)
-                .retryOnException(AwsErrors::isThrottling)
+                // STS reports with HTTP 400 that it could not reach the identity provider.
+                .retryOnException(
+                        e -> AwsErrors.isThrottling(e) || AwsErrors.code(e).equals("IDPCommunicationError"))
                 .build();
     }
 

@@ -10,6 +10,7 @@ import io.github.rollcall.tool.internal.http.HttpCall;
 import io.github.rollcall.tool.internal.http.HttpReply;
 import io.github.rollcall.tool.internal.http.HttpUrls;
 import io.github.rollcall.tool.internal.http.ResponseTooLargeException;
+import io.github.rollcall.tool.internal.net.HostNetwork;
 import io.github.rollcall.tool.internal.retry.Retry;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -124,7 +125,10 @@ public final class InstanceMetadataClient {
     public String endpoint() {
         String url = variable(ENDPOINT);
         if (url.isEmpty()) {
-            boolean isIpv6 = variable(ENDPOINT + "_MODE").equalsIgnoreCase("IPv6");
+            String mode = variable(ENDPOINT + "_MODE");
+            boolean isIpv6 = mode.isEmpty()
+                    ? !HostNetwork.current().mayReach(new byte[] {(byte) 169, (byte) 254, (byte) 169, (byte) 254})
+                    : mode.equalsIgnoreCase("IPv6");
             return isIpv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254";
         }
         int end = url.length();

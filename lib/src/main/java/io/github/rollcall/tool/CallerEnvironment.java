@@ -1,5 +1,6 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.net.HostNetwork;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ public final class CallerEnvironment {
      */
     public static void applyNetworkProperties() {
         networkProperties(System.getenv()).forEach(System.getProperties()::putIfAbsent);
+        HostNetwork.preferReachableAddresses();
     }
 
     /** Returns the system properties for TLS and proxies that the hidden Java options contain. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
+import software.amazon.awssdk.services.route53.Route53Client;
 
 /** An instance with a role and an empty home directory, and a server that records who calls STS and ELB. */
 abstract class AwsScene {
@@ -55,6 +57,9 @@ abstract class AwsScene {
     /** The responses to the next requests for credentials, from STS or from the container endpoint. */
     final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
+    /** The error codes with which every call is rejected, by access key. */
+    final Map<String, String> rejectedKeys = new ConcurrentHashMap<>();
+
     final MetadataServer metadata = MetadataServer.of("i-1", "10.0.0.5").withRole(INSTANCE_KEY, SECRET, SECRET);
     private HttpServer server;
 
@@ -73,11 +78,22 @@ abstract class AwsScene {
         @Option(names = "--settings")
         boolean settings;
 
+        @Option(names = "--route53")
+        boolean route53;
+
         @Override
         public Integer call() {
             AwsClients clients = (boto ? aws.withBotoFiles() : aws).clients();
             if (scope) {
                 System.out.print(clients.cacheScope());
+                return ExitCode.OK;
+            }
+            if (route53) {
+                clients.client(Route53Client.builder(), "us-east-1")
+                        .serviceClientConfiguration()
+                        .credentialsProvider()
+                        .resolveIdentity()
+                        .join();
                 return ExitCode.OK;
             }
             ElasticLoadBalancingClient elb = clients.client(ElasticLoadBalancingClient.builder());
@@ -168,6 +184,11 @@ abstract class AwsScene {
                         ? new Call(action, signature.group(1), signature.group(2), parameters)
                         : new Call(action, authorization, "", parameters));
         Fault fault = action.equals(ELB) ? null : faults.poll();
+        for (Map.Entry<String, String> key : rejectedKeys.entrySet()) {
+            if (authorization.contains(key.getKey() + "/")) {
+                fault = new Fault(403, key.getValue());
+            }
+        }
         if (fault == null) {
             respond(exchange, 200, action.equals(CONTAINER) ? document("AKIACONTAINER") : result(action, parameters));
         } else if (fault.status() != SILENCE) {

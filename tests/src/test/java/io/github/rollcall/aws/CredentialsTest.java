@@ -6,6 +6,7 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -224,6 +225,73 @@ class CredentialsTest extends AwsScene {
         Files.writeString(
                 home.resolve(".aws/credentials"), "[one]\n" + keys("AKIANEW").replace('|', '\n'));
         assertThat(scope.env("AWS_PROFILE", "one").run().out()).isNotIn(scopes);
+    }
+
+    @Test
+    void aRevokedKeyInABotoFileFallsBackToTheRole() throws IOException {
+        Path boto = write(".boto", "[Credentials]|" + keys("AKIABOTO"));
+        rejectedKeys.put("AKIABOTO", "InvalidClientTokenId");
+
+        Run run = probe("--boto").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(callers()).containsExactly(ELB + " AKIABOTO", ELB + " " + INSTANCE_KEY);
+        assertThat(run.err())
+                .contains("warning: AWS does not know the access key in " + boto + "; using the instance role");
+
+        metadata.without("/latest/meta-data/iam/security-credentials/");
+        run = probe("--boto").run();
+        assertThat(run.exit()).isEqualTo(77);
+        assertThat(run.err())
+                .contains(boto.toString(), "this instance has no role")
+                .doesNotContain("using the instance role");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ".boto, Credentials, AccessDenied",
+        ".boto, Credentials, SignatureDoesNotMatch",
+        ".aws/credentials, default, InvalidClientTokenId"
+    })
+    void noOtherRefusalFallsBack(String name, String section, String code) throws IOException {
+        Path file = write(name, "[" + section + "]|" + keys("AKIAFILE"));
+        rejectedKeys.put("AKIAFILE", code);
+
+        Run run = probe("--boto").run();
+
+        assertThat(run.exit()).isEqualTo(77);
+        assertThat(run.err()).contains("the credentials came from " + file + ";");
+        assertThat(callers()).containsExactly(ELB + " AKIAFILE");
+    }
+
+    @Test
+    void aRefusalNamesTheRoleAndItsSource() throws IOException {
+        write(".aws/config", FROM_INSTANCE);
+        rejectedKeys.put("ASIAOTHER", "AccessDenied");
+        assertThat(probe().run().err())
+                .contains("came from the role " + ARN + "OTHER, assumed with credentials from the instance role;");
+
+        rejectedKeys.put(INSTANCE_KEY, "AccessDenied");
+        assertThat(probe().run().err()).contains("cannot assume the role", "came from the instance role;");
+    }
+
+    @Test
+    void anUnreachableIdentityProviderIsRetried() throws IOException {
+        write("token", "jwt");
+        write(".aws/config", "[default]|role_arn = " + ARN + "WEB|web_identity_token_file = ~/token");
+        faults.add(new Fault(400, "IDPCommunicationError"));
+
+        assertCalls(probe(), "AssumeRoleWithWebIdentity", "AssumeRoleWithWebIdentity", ELB + " ASIAWEB");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eu-west-1, eu-west-1", "cn-north-1, us-east-1"})
+    void stsIsCalledInTheConfiguredRegionForRoute53(String configured, String called) throws IOException {
+        write(".aws/config", FROM_INSTANCE);
+
+        probe("--route53", "--region", configured).run();
+
+        assertThat(calls).extracting(Call::region).containsExactly(called);
     }
 
     @Test

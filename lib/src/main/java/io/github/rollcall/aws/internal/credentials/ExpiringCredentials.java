@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -21,7 +21,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
  * @param expiry {@link Instant#MAX} if the source did not state a time
  */
 @NullMarked
-record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
+public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
     /** The size limit of a document with credentials, in bytes. Real ones have less than 4 KiB. */
     static final int LARGEST_DOCUMENT = 64 * 1024;
 
@@ -66,7 +66,11 @@ record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
     }
 
     private static Instant time(String text) {
-        String iso = text.replace(' ', 'T').replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
+        // The AWS CLI also accepts a zone name for UTC, and spaces between the parts.
+        String iso = text.replaceFirst("(?i) ?(UTC|GMT)$", "")
+                .replaceFirst(" ([+-]\\d)", "$1")
+                .replace(' ', 'T')
+                .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
         try {
             return OffsetDateTime.parse(iso).toInstant();
         } catch (DateTimeParseException withoutOffset) {

@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.NullMarked;
  * is configured in other ways therefore keeps working.
  */
 @NullMarked
-final class BotoFiles {
+public final class BotoFiles {
     /** The configuration of a tool that does not read boto files. */
-    static final BotoFiles NONE = new BotoFiles(List.of(), List.of(), List.of());
+    public static final BotoFiles NONE = new BotoFiles(List.of(), List.of(), List.of());
 
     private static final Pattern AWS_ENDPOINT =
             Pattern.compile("elasticloadbalancing\\.([a-z0-9-]{1,63})\\.amazonaws\\.com(?:\\.cn)?");
@@ -48,7 +48,7 @@ final class BotoFiles {
     }
 
     /** Reads {@code BOTO_CONFIG}, else the files in {@code BOTO_PATH}, else {@code /etc/boto.cfg} and {@code ~/.boto}. */
-    static BotoFiles read(AwsEnvironment environment) {
+    public static BotoFiles read(AwsEnvironment environment) {
         Stream<String> names = environment
                 .get("BOTO_CONFIG")
                 .map(Stream::of)
@@ -80,12 +80,12 @@ final class BotoFiles {
     }
 
     /** Reads the same files again, to find rotated keys. */
-    BotoFiles reread() {
+    public BotoFiles reread() {
         return read(paths);
     }
 
     /** Returns the settings of {@code [Credentials]} that make up a key. */
-    Map<String, Setting> credentials() {
+    public Map<String, Setting> credentials() {
         requireWellFormed();
         Map<String, Setting> settings = new HashMap<>();
         for (String name :
@@ -96,7 +96,7 @@ final class BotoFiles {
     }
 
     /** Returns {@code elb_region_name}, or else the region in the host name of {@code elb_region_endpoint}. */
-    Optional<Configured> region() {
+    public Optional<Configured> region() {
         requireWellFormed();
         return ownRegion();
     }
@@ -105,7 +105,7 @@ final class BotoFiles {
      * Returns {@code elb_region_endpoint}, unless it belongs to a region other than the given one. boto expects a host
      * name there, and a URL is accepted too.
      */
-    Optional<URI> loadBalancingEndpoint(String region) {
+    public Optional<URI> loadBalancingEndpoint(String region) {
         boolean isOtherRegion =
                 ownRegion().filter(own -> !own.value().equals(region)).isPresent();
         String scheme = get("Boto", "is_secure").map(Setting::value).orElse("").equalsIgnoreCase("false")
@@ -120,11 +120,11 @@ final class BotoFiles {
     }
 
     /** Returns {@code elb_region_endpoint} as written. */
-    Optional<Configured> endpoint() {
+    public Optional<Configured> endpoint() {
         return get("Boto", "elb_region_endpoint").map(Configured::of);
     }
 
-    Optional<Duration> timeout() {
+    public Optional<Duration> timeout() {
         return get("Boto", "http_socket_timeout").map(setting -> {
             String text = setting.value();
             long millis = text.matches("\\d{1,6}(\\.\\d{1,3})?") ? Math.round(Double.parseDouble(text) * 1_000) : 0;
@@ -135,7 +135,7 @@ final class BotoFiles {
         });
     }
 
-    Optional<Integer> retries(int most) {
+    public Optional<Integer> retries(int most) {
         return get("Boto", "num_retries").map(setting -> {
             if (!setting.value().matches("\\d{1,9}")) {
                 throw Configured.of(setting).invalid("a whole number");

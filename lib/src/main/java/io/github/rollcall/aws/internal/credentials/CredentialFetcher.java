@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.ExitCode;
@@ -16,7 +16,7 @@ import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
  * source refuses, and with a transient exit code if it is throttled or unreachable. Instances are thread-safe.
  */
 @NullMarked
-final class CredentialFetcher {
+public final class CredentialFetcher {
     private static final String ROLES = "iam/security-credentials/";
     private static final String ADVICE =
             "give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile";
@@ -24,25 +24,23 @@ final class CredentialFetcher {
     /** The SDK does not always tell when the credentials of a sign-in expire. They last at least this long. */
     private static final Duration SIGN_IN_LIFETIME = Duration.ofMinutes(10);
 
-    private final ClientFactory clients;
-    private final String stsRegion;
+    private final StsClients clients;
     private final InstanceMetadataClient metadata;
     private final Duration timeout;
 
-    CredentialFetcher(ClientFactory clients, String stsRegion, InstanceMetadataClient metadata, Duration timeout) {
+    public CredentialFetcher(StsClients clients, InstanceMetadataClient metadata, Duration timeout) {
         this.clients = clients;
-        this.stsRegion = stsRegion;
         this.metadata = metadata;
         this.timeout = timeout;
     }
 
     ExpiringCredentials assume(CredentialSource.Role role) {
         AwsCredentials caller = role.source().fetch(this).credentials();
-        return new RoleAssumer(clients, stsRegion).assume(role, caller);
+        return new RoleAssumer(clients).assume(role, caller);
     }
 
     ExpiringCredentials assume(CredentialSource.WebIdentity role) {
-        return new RoleAssumer(clients, stsRegion).assume(role);
+        return new RoleAssumer(clients).assume(role);
     }
 
     ExpiringCredentials run(CredentialSource.Command command) {

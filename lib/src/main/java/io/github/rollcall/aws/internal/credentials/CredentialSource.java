@@ -1,22 +1,27 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
+import io.github.rollcall.tool.Printable;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
-/** The one place from which credentials are obtained. If it fails, no other source is tried. */
+/** The one place from which credentials are obtained. If it fails, no other source is tried. {@link BotoKeys} is the one exception. */
 @NullMarked
-sealed interface CredentialSource {
+public sealed interface CredentialSource {
     /** Returns a text that differs between sources that may have different identities. It is not for printing. */
     String identity();
+
+    /** Describes the source for a message, without a secret. */
+    String origin();
 
     /** Obtains current credentials from this source. */
     ExpiringCredentials fetch(CredentialFetcher fetcher);
 
     /** An access key from variables or from a file. */
-    record Keys(AwsCredentials credentials) implements CredentialSource {
+    record Keys(AwsCredentials credentials, String origin) implements CredentialSource {
         @Override
         public String identity() {
             return "key " + credentials.accessKeyId();
@@ -25,6 +30,28 @@ sealed interface CredentialSource {
         @Override
         public ExpiringCredentials fetch(CredentialFetcher fetcher) {
             return ExpiringCredentials.permanent(credentials);
+        }
+    }
+
+    /**
+     * An access key from a boto file. Early releases ignored these files, so a host may have a forgotten key that was revoked.
+     *
+     * @param fallback selects the role of the container or the instance, which is used if AWS does not know the key
+     */
+    record BotoKeys(Keys keys, Supplier<CredentialSource> fallback) implements CredentialSource {
+        @Override
+        public String identity() {
+            return keys.identity();
+        }
+
+        @Override
+        public String origin() {
+            return keys.origin();
+        }
+
+        @Override
+        public ExpiringCredentials fetch(CredentialFetcher fetcher) {
+            return keys.fetch(fetcher);
         }
     }
 
@@ -42,6 +69,11 @@ sealed interface CredentialSource {
         }
 
         @Override
+        public String origin() {
+            return "the role " + arn + ", assumed with credentials from " + source.origin();
+        }
+
+        @Override
         public ExpiringCredentials fetch(CredentialFetcher fetcher) {
             return fetcher.assume(this);
         }
@@ -55,6 +87,11 @@ sealed interface CredentialSource {
         }
 
         @Override
+        public String origin() {
+            return "the role " + arn + ", assumed with the web identity token in " + tokenFile;
+        }
+
+        @Override
         public ExpiringCredentials fetch(CredentialFetcher fetcher) {
             return fetcher.assume(this);
         }
@@ -65,6 +102,11 @@ sealed interface CredentialSource {
         @Override
         public String identity() {
             return "process " + profile + " " + commandLine;
+        }
+
+        @Override
+        public String origin() {
+            return "the credential_process of profile " + Printable.quote(profile);
         }
 
         @Override
@@ -85,6 +127,11 @@ sealed interface CredentialSource {
         }
 
         @Override
+        public String origin() {
+            return "the sign-in of profile " + Printable.quote(profile);
+        }
+
+        @Override
         public ExpiringCredentials fetch(CredentialFetcher fetcher) {
             return fetcher.signIn(this);
         }
@@ -95,6 +142,11 @@ sealed interface CredentialSource {
         @Override
         public String identity() {
             return "container " + url + " " + token + " " + tokenFile;
+        }
+
+        @Override
+        public String origin() {
+            return "the container credentials endpoint";
         }
 
         @Override
@@ -113,6 +165,11 @@ sealed interface CredentialSource {
         @Override
         public String identity() {
             return "instance";
+        }
+
+        @Override
+        public String origin() {
+            return "the instance role";
         }
 
         @Override

@@ -1,5 +1,11 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
+import io.github.rollcall.aws.internal.config.AwsConfiguration;
+import io.github.rollcall.aws.internal.config.AwsEnvironment;
+import io.github.rollcall.aws.internal.config.AwsFiles;
+import io.github.rollcall.aws.internal.config.AwsProfile;
+import io.github.rollcall.aws.internal.config.BotoFiles;
+import io.github.rollcall.aws.internal.config.Configured;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Setting;
@@ -23,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * be an identity in another account. Selecting a source does not use the network.
  */
 @NullMarked
-final class CredentialChain {
+public final class CredentialChain {
     private static final String KEY_ID = "aws_access_key_id";
     private static final String SECRET = "aws_secret_access_key";
     private static final String TOKEN_FILE = "web_identity_token_file";
@@ -36,7 +42,7 @@ final class CredentialChain {
     private final AwsFiles files;
     private final BotoFiles boto;
 
-    CredentialChain(AwsEnvironment environment, AwsFiles files, BotoFiles boto) {
+    public CredentialChain(AwsEnvironment environment, AwsFiles files, BotoFiles boto) {
         this.environment = environment;
         this.files = files;
         this.boto = boto;
@@ -47,24 +53,39 @@ final class CredentialChain {
      *
      * @throws RollcallException if the first configured source is incomplete or contradictory
      */
-    CredentialSource select() {
+    public CredentialSource select() {
         return variableKeys()
                 .or(this::selectedProfile)
                 .or(this::ec2CredentialFile)
-                .or(() -> keys(boto.credentials()))
-                .or(this::container)
-                .orElseGet(CredentialSource.InstanceRole::new);
+                .or(this::botoKeys)
+                .orElseGet(this::ownRole);
+    }
+
+    private Optional<CredentialSource> botoKeys() {
+        return keys(boto.credentials()).map(keys -> new CredentialSource.BotoKeys(keys, this::ownRole));
+    }
+
+    private CredentialSource ownRole() {
+        return container().orElseGet(CredentialSource.InstanceRole::new);
     }
 
     private Optional<CredentialSource> variableKeys() {
         boolean hasStandardKey = environment.get("AWS_ACCESS_KEY_ID").isPresent();
         if (!hasStandardKey && environment.hasLegacyKeys()) {
-            return keys(environment::get, "AWS_ACCESS_KEY", "AWS_SECRET_KEY");
+            return keys("the variable AWS_ACCESS_KEY", environment::get, "AWS_ACCESS_KEY", "AWS_SECRET_KEY")
+                    .map(keys -> keys);
         }
         Optional<CredentialSource> properties = environment.isAsInProcess("AWS_ACCESS_KEY_ID")
-                ? keys(AwsEnvironment::property, "aws.accessKeyId", "aws.secretAccessKey", "aws.sessionToken")
+                ? keys(
+                                "the system property aws.accessKeyId",
+                                AwsEnvironment::property,
+                                "aws.accessKeyId",
+                                "aws.secretAccessKey",
+                                "aws.sessionToken")
+                        .map(keys -> keys)
                 : Optional.empty();
         return properties.or(() -> keys(
+                "the variable AWS_ACCESS_KEY_ID",
                 environment::get,
                 "AWS_ACCESS_KEY_ID",
                 "AWS_SECRET_ACCESS_KEY",
@@ -183,7 +204,11 @@ final class CredentialChain {
             Path file = environment.path("AWS_CREDENTIAL_FILE", name);
             try {
                 IniFile ini = IniFile.parse(file.toString(), TextFiles.read(file), "keys");
-                return keys(key -> ini.get("keys", key).map(Setting::value), "AWSAccessKeyId", "AWSSecretKey");
+                return keys(
+                        file + " (AWS_CREDENTIAL_FILE)",
+                        key -> ini.get("keys", key).map(Setting::value),
+                        "AWSAccessKeyId",
+                        "AWSSecretKey");
             } catch (IOException e) {
                 throw RollcallException.of(ExitCode.CONFIG, "cannot read AWS_CREDENTIAL_FILE", e);
             }
@@ -205,7 +230,7 @@ final class CredentialChain {
                         environment.get(tokenFile).map(file -> environment.path(tokenFile, file))));
     }
 
-    private static Optional<CredentialSource> keys(Map<String, Setting> section) {
+    private static Optional<CredentialSource.Keys> keys(Map<String, Setting> section) {
         Function<String, Optional<String>> values = name ->
                 Optional.ofNullable(section.get(name)).map(Setting::value).filter(value -> !value.isEmpty());
         Setting id = section.get(KEY_ID);
@@ -219,21 +244,23 @@ final class CredentialChain {
         if (values.apply(SECRET).isEmpty()) {
             throw invalid(id.location() + " is set, but " + SECRET + " is not");
         }
-        return keys(values, KEY_ID, SECRET, "aws_session_token", "aws_security_token");
+        return keys(String.valueOf(id.file()), values, KEY_ID, SECRET, "aws_session_token", "aws_security_token");
     }
 
-    private static Optional<CredentialSource> keys(
-            Function<String, Optional<String>> values, String id, String secret, String... tokens) {
+    private static Optional<CredentialSource.Keys> keys(
+            String origin, Function<String, Optional<String>> values, String id, String secret, String... tokens) {
         return values.apply(id)
-                .map(keyId -> new CredentialSource.Keys(ExpiringCredentials.key(
-                                keyId,
-                                values.apply(secret)
-                                        .orElseThrow(() -> invalid(id + " is set, but " + secret + " is not")),
-                                Stream.of(tokens)
-                                        .flatMap(name -> values.apply(name).stream())
-                                        .findFirst())
-                        .orElseThrow(() -> invalid(
-                                id + " or its session token contains a line break or another invalid character"))));
+                .map(keyId -> new CredentialSource.Keys(
+                        ExpiringCredentials.key(
+                                        keyId,
+                                        values.apply(secret)
+                                                .orElseThrow(() -> invalid(id + " is set, but " + secret + " is not")),
+                                        Stream.of(tokens)
+                                                .flatMap(name -> values.apply(name).stream())
+                                                .findFirst())
+                                .orElseThrow(() -> invalid(id
+                                        + " or its session token contains a line break or another invalid character")),
+                        origin));
     }
 
     private AwsProfile existing(Configured name) {

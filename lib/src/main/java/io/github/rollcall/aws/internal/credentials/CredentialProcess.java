@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.DaemonThreads;

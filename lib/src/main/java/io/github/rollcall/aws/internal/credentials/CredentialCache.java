@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -21,7 +21,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
  * credentials stay in use while they are valid.
  */
 @NullMarked
-final class CredentialCache {
+public final class CredentialCache {
     /** EC2 publishes new credentials for an instance role at least five minutes before the old ones expire. */
     private static final Duration RENEW_BEFORE_EXPIRY = Duration.ofMinutes(5);
 
@@ -51,8 +51,15 @@ final class CredentialCache {
     private volatile @Nullable Entry current;
     private volatile @Nullable Failure lastFailure;
     private volatile boolean hasConfiguredSource;
+    private volatile String origin = "no source yet";
 
-    CredentialCache(Supplier<CredentialSource> selection, InstantSource clock) {
+    /** This is the latest key from a boto file that was handed out. */
+    private volatile CredentialSource.@Nullable BotoKeys botoKeys;
+
+    private volatile CredentialSource.@Nullable BotoKeys unknownToAws;
+    private volatile String reportedKey = "";
+
+    public CredentialCache(Supplier<CredentialSource> selection, InstantSource clock) {
         this.selection = selection;
         this.clock = clock;
     }
@@ -63,7 +70,7 @@ final class CredentialCache {
      * @param fetch obtains new credentials from a source
      * @throws RollcallException if there are no usable credentials
      */
-    AwsCredentials get(Function<CredentialSource, ExpiringCredentials> fetch) {
+    public AwsCredentials get(Function<CredentialSource, ExpiringCredentials> fetch) {
         Entry known = current;
         Failure failureBefore = lastFailure;
         if (known != null && known.isUsable(clock.instant())) {
@@ -82,8 +89,61 @@ final class CredentialCache {
     }
 
     /** Discards the credentials, because AWS has rejected them. */
-    void invalidate() {
+    public void invalidate() {
         current = null;
+    }
+
+    /** Describes the source of the credentials that were obtained last. */
+    public String origin() {
+        return origin;
+    }
+
+    /**
+     * Records that AWS does not know an access key. If the key came from a boto file, later calls use the role.
+     *
+     * @return true if the call should be repeated with the role
+     */
+    public boolean replaceUnknownKey(String accessKeyId) {
+        renewal.lock();
+        try {
+            CredentialSource.BotoKeys keys = botoKeys;
+            if (keys == null || !keys.keys().credentials().accessKeyId().equals(accessKeyId)) {
+                return false;
+            }
+            unknownToAws = keys;
+            current = null;
+            return true;
+        } finally {
+            renewal.unlock();
+        }
+    }
+
+    /** If there is no role either, the key is tried again at the next call, because IAM may not have published it yet. */
+    private Entry fallBack(CredentialSource.BotoKeys keys, Function<CredentialSource, ExpiringCredentials> fetch) {
+        String problem = "AWS does not know the access key in " + keys.origin();
+        try {
+            CredentialSource role = keys.fallback().get();
+            Entry entry = keep(role, fetch.apply(role));
+            // The operator may now delete the file, which selects the same role.
+            hasConfiguredSource = false;
+            if (!keys.identity().equals(reportedKey)) {
+                reportedKey = keys.identity();
+                Log.of("credentials")
+                        .warn(problem + "; using " + role.origin() + " instead; remove the key from that file");
+            }
+            return entry;
+        } catch (RollcallException e) {
+            if (keys.identity().equals(reportedKey)) {
+                // The role has worked before, so this is an ordinary failure to renew it.
+                throw e;
+            }
+            unknownToAws = null;
+            throw RollcallException.withRemedy(
+                    ExitCode.REFUSED,
+                    "refused by AWS: " + problem + ", and no role can replace it (" + e.problem() + ")",
+                    "replace the key, or give the instance a role",
+                    e);
+        }
     }
 
     private Entry renewIfDue(Function<CredentialSource, ExpiringCredentials> fetch, @Nullable Failure failureBefore) {
@@ -98,9 +158,11 @@ final class CredentialCache {
         }
         try {
             CredentialSource source = select();
-            ExpiringCredentials fresh = fetch.apply(source);
+            Entry fresh = source instanceof CredentialSource.BotoKeys keys && isUnknownToAws(keys)
+                    ? fallBack(keys, fetch)
+                    : keep(source, fetch.apply(source));
             outage.recovered();
-            return keep(source, fresh);
+            return fresh;
         } catch (RollcallException e) {
             if (known == null || !known.isUsable(clock.instant())) {
                 lastFailure = new Failure(e);
@@ -109,6 +171,11 @@ final class CredentialCache {
             outage.failed(e, "using the current credentials until they expire");
             return keep(known.source(), known.value());
         }
+    }
+
+    private boolean isUnknownToAws(CredentialSource.BotoKeys keys) {
+        CredentialSource.BotoKeys unknown = unknownToAws;
+        return unknown != null && unknown.identity().equals(keys.identity());
     }
 
     private CredentialSource select() {
@@ -129,6 +196,10 @@ final class CredentialCache {
         Instant usual = value.expiry().minus(RENEW_BEFORE_EXPIRY);
         Instant earliest = clock.instant().plus(RENEWAL_INTERVAL);
         Entry entry = new Entry(source, value, usual.isAfter(earliest) ? usual : earliest);
+        if (source instanceof CredentialSource.BotoKeys keys) {
+            botoKeys = keys;
+        }
+        origin = source.origin();
         current = entry;
         return entry;
     }

@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +8,8 @@ import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** Renewal in a daemon, with a source that issues credentials for one hour. */
@@ -62,6 +64,40 @@ class CredentialCacheTest {
 
         cache.invalidate();
         assertThatThrownBy(() -> keyAfter(Duration.ZERO)).hasMessage("throttled");
+    }
+
+    @Test
+    void aDaemonSurvivesTheRemovalOfARevokedBotoKey() {
+        source = new CredentialSource.BotoKeys(
+                new CredentialSource.Keys(AwsBasicCredentials.create("revoked", "secret"), "~/.boto"),
+                CredentialSource.InstanceRole::new);
+        keyAfter(Duration.ZERO);
+
+        assertThat(cache.replaceUnknownKey("another")).isFalse();
+        assertThat(cache.replaceUnknownKey("revoked")).isTrue();
+        keyAfter(Duration.ZERO);
+        keyAfter(Duration.ofHours(1));
+        assertThat(cache.origin()).isEqualTo("the instance role");
+
+        source = new CredentialSource.InstanceRole();
+        assertThat(keyAfter(Duration.ofHours(1))).isEqualTo("key4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2026-01-01T00:00:00UTC",
+                "2026-01-01 00:00:00 UTC",
+                "2026-01-01 00:00:00.000 +0000 UTC",
+                "2026-01-01T02:00:00+0200",
+                "2026-01-01T00:00:00Z",
+                "2026-01-01T00:00:00"
+            })
+    void anExpirationIsReadAsTheAwsCliReadsIt(String time) {
+        String json = "{\"AccessKeyId\": \"a\", \"SecretAccessKey\": \"b\", \"Expiration\": \"" + time + "\"}";
+
+        assertThat(ExpiringCredentials.parse(json).map(ExpiringCredentials::expiry))
+                .contains(now);
     }
 
     @Test

@@ -1,5 +1,6 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.credentials;
 
+import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
@@ -24,19 +25,18 @@ final class RoleAssumer {
     /** STS reports these refusals with HTTP 400, which otherwise means an invalid request. */
     private static final Set<String> REFUSALS = Set.of("InvalidIdentityToken", "IDPRejectedClaim");
 
-    private final ClientFactory clients;
-    private final String region;
+    private final StsClients clients;
 
-    RoleAssumer(ClientFactory clients, String region) {
+    RoleAssumer(StsClients clients) {
         this.clients = clients;
-        this.region = region;
     }
 
     ExpiringCredentials assume(CredentialSource.Role role, AwsCredentials caller) {
-        return call(role.arn(), () -> caller, sts -> sts.assumeRole(request -> request.roleArn(role.arn())
-                        .roleSessionName(sessionName(role.sessionName()))
-                        .externalId(role.externalId().orElse(null))
-                        .durationSeconds(role.seconds().orElse(null)))
+        return call(role.arn(), () -> caller, role.source().origin(), sts -> sts.assumeRole(
+                        request -> request.roleArn(role.arn())
+                                .roleSessionName(sessionName(role.sessionName()))
+                                .externalId(role.externalId().orElse(null))
+                                .durationSeconds(role.seconds().orElse(null)))
                 .credentials());
     }
 
@@ -49,19 +49,26 @@ final class RoleAssumer {
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot read the web identity token", e);
         }
-        return call(role.arn(), AnonymousCredentialsProvider.create(), sts -> sts.assumeRoleWithWebIdentity(
-                        request -> request.roleArn(role.arn())
+        return call(
+                role.arn(),
+                AnonymousCredentialsProvider.create(),
+                "the web identity token in " + role.tokenFile(),
+                sts -> sts.assumeRoleWithWebIdentity(request -> request.roleArn(role.arn())
                                 .roleSessionName(sessionName(role.sessionName()))
                                 .webIdentityToken(token))
-                .credentials());
+                        .credentials());
     }
 
     private ExpiringCredentials call(
-            String arn, AwsCredentialsProvider caller, Function<StsClient, @Nullable Credentials> operation) {
-        try (StsClient sts = clients.create(StsClient.builder(), region, caller)) {
+            String arn,
+            AwsCredentialsProvider caller,
+            String origin,
+            Function<StsClient, @Nullable Credentials> operation) {
+        try (StsClient sts = clients.create(StsClient.builder(), caller, () -> origin)) {
             return convert(AwsErrors.translate(() -> operation.apply(sts)));
         } catch (RollcallException e) {
-            throw new RollcallException(exit(e), "cannot assume the role " + arn + ": " + e.getMessage(), e);
+            throw RollcallException.withRemedy(
+                    exit(e), "cannot assume the role " + arn + ": " + e.problem(), e.remedy(), e);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile.Setting;
@@ -12,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
  * @param source the option, variable or setting that holds the value
  */
 @NullMarked
-record Configured(String source, String value) {
-    static Configured of(Setting setting) {
+public record Configured(String source, String value) {
+    public static Configured of(Setting setting) {
         return new Configured(setting.location(), setting.value());
     }
 
     /** Returns the error for this value, which names its source. */
-    RollcallException invalid(String expected) {
+    public RollcallException invalid(String expected) {
         return new RollcallException(
                 ExitCode.CONFIG, source + " is " + Printable.quote(value) + ": expected " + expected);
     }

@@ -1,7 +1,8 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
 import io.github.rollcall.tool.IniFile.Setting;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.net.HostNetwork;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,11 +17,12 @@ import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
  * Resolves the region and the endpoints. Variables come first, then the selected profile, then the boto files. Every
- * method throws {@link RollcallException} for an invalid value, and none uses the network. Instances are immutable.
+ * method throws {@link RollcallException} for an invalid value, and only {@link #needsDualStack} uses the network. Instances are immutable.
  */
 @NullMarked
-final class AwsConfiguration {
+public final class AwsConfiguration {
     private static final String ENDPOINT_SETTING = "endpoint_url";
+    private static final String DUAL_STACK = "use_dualstack_endpoint";
 
     /** The settings of a profile that the SDK interprets itself. */
     private static final List<String> SDK_SETTINGS = List.of(
@@ -37,18 +39,18 @@ final class AwsConfiguration {
     private final AwsProfile profile;
 
     /** Reads the AWS files. */
-    AwsConfiguration(AwsEnvironment environment, BotoFiles boto) {
+    public AwsConfiguration(AwsEnvironment environment, BotoFiles boto) {
         this.environment = environment;
         this.boto = boto;
         files = new AwsFiles(environment);
         profile = files.selected();
     }
 
-    AwsFiles files() {
+    public AwsFiles files() {
         return files;
     }
 
-    Optional<Configured> region() {
+    public Optional<Configured> region() {
         return variable("AWS_REGION")
                 .or(() -> variable("AWS_DEFAULT_REGION"))
                 .or(() -> setting("region"))
@@ -60,7 +62,7 @@ final class AwsConfiguration {
      *
      * @param service the name without spaces, such as {@code ElasticLoadBalancingV2}
      */
-    Optional<URI> endpoint(String service, String region) {
+    public Optional<URI> endpoint(String service, String region) {
         if (ignoresEndpoints()) {
             return Optional.empty();
         }
@@ -81,7 +83,7 @@ final class AwsConfiguration {
     }
 
     /** Lists the custom endpoints of all services, in a stable order. */
-    List<String> customEndpoints() {
+    public List<String> customEndpoints() {
         List<String> all = new ArrayList<>();
         if (!ignoresEndpoints()) {
             environment.endpointVariables().keySet().forEach(name -> variable(name)
@@ -94,16 +96,27 @@ final class AwsConfiguration {
         return all.stream().sorted().toList();
     }
 
-    boolean usesFips() {
+    public boolean usesFips() {
         return flag("use_fips_endpoint");
     }
 
-    boolean usesDualStack() {
-        return flag("use_dualstack_endpoint");
+    /** Returns true if the user has selected the dual-stack endpoints. */
+    public boolean usesDualStack() {
+        return flag(DUAL_STACK);
+    }
+
+    /** Returns true if the user has made no choice, and this host can reach a service only at its dual-stack endpoint. */
+    public boolean needsDualStack(String service, String region) {
+        HostNetwork network = HostNetwork.current();
+        return network.isIpv6Only()
+                && variableOrSetting(DUAL_STACK).isEmpty()
+                && !environment.hasProxy()
+                && !StandardEndpoints.isReachable(
+                        StandardEndpoints.host(service, region), network, StandardEndpoints::resolve);
     }
 
     /** Returns the variables of the metadata service that the profile or a system property supplies. */
-    Map<String, String> metadataDefaults() {
+    public Map<String, String> metadataDefaults() {
         Map<String, String> defaults = new HashMap<>();
         Stream.of(
                         "ec2_metadata_service_endpoint",
@@ -116,8 +129,8 @@ final class AwsConfiguration {
         return defaults;
     }
 
-    /** Checks the endpoint and proxy variables, so that a mistake is reported before the first call. */
-    void check() {
+    /** Checks the endpoint variables, so that a mistake is reported before the first call. */
+    public void check() {
         environment.endpointVariables().forEach((name, value) -> {
             if (value.isEmpty()) {
                 // The SDK would take the blank value for a URL. All endpoints are resolved here anyway.
@@ -126,22 +139,21 @@ final class AwsConfiguration {
                 AwsEnvironment.url(name, value);
             }
         });
-        environment.proxies().proxy(usesPlainHttp(environment) ? "http" : "https");
     }
 
     /** Returns true if all services are called without TLS, as emulators are. */
-    static boolean usesPlainHttp(AwsEnvironment environment) {
+    public static boolean usesPlainHttp(AwsEnvironment environment) {
         return environment.get(AwsEnvironment.ENDPOINT).orElse("").startsWith("http://");
     }
 
     /** Returns a file with one profile, {@code default}, which the SDK reads instead of the real files. */
-    ProfileFile sdkProfile() {
+    public ProfileFile sdkProfile() {
         StringBuilder text = new StringBuilder();
         SDK_SETTINGS.forEach(name -> profile.value(name).ifPresent(value -> text.append(name + " = " + value + "\n")));
         return sdkProfile(text.toString());
     }
 
-    static ProfileFile sdkProfile(String settings) {
+    public static ProfileFile sdkProfile(String settings) {
         return ProfileFile.builder()
                 .type(ProfileFile.Type.CONFIGURATION)
                 .content("[default]\n" + settings)
@@ -192,7 +204,7 @@ final class AwsConfiguration {
                 .isEmpty());
     }
 
-    static String variableName(String setting) {
+    public static String variableName(String setting) {
         return "AWS_" + setting.toUpperCase(Locale.ROOT);
     }
 

@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * ignores names in upper case and rejects indented lines. Instances are immutable snapshots.
  */
 @NullMarked
-final class AwsFiles {
+public final class AwsFiles {
     private final AwsEnvironment environment;
     private final List<String> unreadable = new ArrayList<>();
     private final Path configPath;
@@ -34,7 +34,7 @@ final class AwsFiles {
      *
      * @throws RollcallException if a file is too large or malformed
      */
-    AwsFiles(AwsEnvironment environment) {
+    public AwsFiles(AwsEnvironment environment) {
         this.environment = environment;
         configPath = path(environment, "AWS_CONFIG_FILE", "~/.aws/config");
         credentialsPath = path(environment, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials");
@@ -43,22 +43,22 @@ final class AwsFiles {
     }
 
     /** Returns the variable that selects a profile, if one is set. */
-    Optional<String> profileVariable() {
+    public Optional<String> profileVariable() {
         return List.of("AWS_PROFILE", "AWS_DEFAULT_PROFILE").stream()
                 .filter(name -> environment.get(name).isPresent())
                 .findFirst();
     }
 
-    String selectedName() {
+    public String selectedName() {
         return profileVariable().flatMap(environment::get).orElse("default");
     }
 
     /** Returns the selected profile, which has no settings if it does not exist. */
-    AwsProfile selected() {
+    public AwsProfile selected() {
         return profile(selectedName()).orElseGet(() -> new AwsProfile(selectedName(), Map.of(), Map.of()));
     }
 
-    Optional<AwsProfile> profile(String name) {
+    public Optional<AwsProfile> profile(String name) {
         Optional<Map<String, Setting>> inConfig = merged(
                 config, header -> isHeader(header, "profile", name) || (name.equals("default") && header.equals(name)));
         Optional<Map<String, Setting>> inCredentials = merged(credentials, name::equals);
@@ -68,7 +68,7 @@ final class AwsFiles {
     }
 
     /** Returns the settings of a section {@code [services NAME]}. */
-    Optional<Map<String, Setting>> services(String name) {
+    public Optional<Map<String, Setting>> services(String name) {
         return merged(config, header -> isHeader(header, "services", name));
     }
 
@@ -77,14 +77,14 @@ final class AwsFiles {
      *
      * @throws RollcallException with {@link ExitCode#CONFIG}
      */
-    void requireReadable() {
+    public void requireReadable() {
         if (!unreadable.isEmpty()) {
             throw new RollcallException(ExitCode.CONFIG, unreadable.get(0));
         }
     }
 
     /** Returns the names of both files, for messages. */
-    String names() {
+    public String names() {
         return configPath + " or " + credentialsPath;
     }
 

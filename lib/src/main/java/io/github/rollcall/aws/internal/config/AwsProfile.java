@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
 import io.github.rollcall.tool.IniFile.Setting;
 import java.util.Map;
@@ -12,18 +12,18 @@ import org.jspecify.annotations.NullMarked;
  * @param credentials the settings from the credentials file, which override those from the config file
  */
 @NullMarked
-record AwsProfile(String name, Map<String, Setting> config, Map<String, Setting> credentials) {
+public record AwsProfile(String name, Map<String, Setting> config, Map<String, Setting> credentials) {
     /** Returns a setting from either file, unless it is missing or blank. */
-    Optional<Setting> setting(String key) {
+    public Optional<Setting> setting(String key) {
         return Optional.ofNullable(credentials.getOrDefault(key, config.get(key)))
                 .filter(setting -> !setting.raw().isEmpty());
     }
 
-    Optional<String> value(String key) {
+    public Optional<String> value(String key) {
         return setting(key).map(Setting::value).filter(value -> !value.isEmpty());
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         return setting(key).isPresent();
     }
 }

@@ -1,5 +1,6 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
+import io.github.rollcall.aws.ProxyVariables;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
  * as not set. Instances are immutable.
  */
 @NullMarked
-final class AwsEnvironment {
-    static final String ENDPOINT = "AWS_ENDPOINT_URL";
+public final class AwsEnvironment {
+    public static final String ENDPOINT = "AWS_ENDPOINT_URL";
 
     /** The system properties with which the AWS SDK for Java overrides variables of the process. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
@@ -41,7 +42,7 @@ final class AwsEnvironment {
 
     private final Map<String, String> variables;
 
-    AwsEnvironment(Map<String, String> variables) {
+    public AwsEnvironment(Map<String, String> variables) {
         this.variables = Map.copyOf(variables);
     }
 
@@ -49,7 +50,7 @@ final class AwsEnvironment {
      * Completes the variables that a library user passed with the AWS variables of the process. The credentials of the
      * process are added only if the given variables do not select an identity. Regions and endpoints are not added.
      */
-    static AwsEnvironment withProcessDefaults(Map<String, String> variables) {
+    public static AwsEnvironment withProcessDefaults(Map<String, String> variables) {
         AwsEnvironment given = new AwsEnvironment(variables);
         boolean selectsIdentity = given.hasLegacyKeys()
                 || Stream.of(
@@ -69,32 +70,40 @@ final class AwsEnvironment {
         return new AwsEnvironment(all);
     }
 
-    ProxyVariables proxies() {
+    public ProxyVariables proxies() {
         return new ProxyVariables(variables);
     }
 
+    /** Returns true if a proxy may be configured for calls to AWS. */
+    boolean hasProxy() {
+        return variable("https_proxy")
+                .or(() -> variable("HTTPS_PROXY"))
+                .or(() -> property("https.proxyHost"))
+                .isPresent();
+    }
+
     /** Returns a variable, or the system property of the SDK that overrides it. */
-    Optional<String> get(String name) {
+    public Optional<String> get(String name) {
         String property = PROPERTIES.get(name);
         return property != null && isAsInProcess(name) ? property(property).or(() -> variable(name)) : variable(name);
     }
 
     /** Returns false if the caller replaced this variable of the process. System properties do not override it then. */
-    boolean isAsInProcess(String name) {
+    public boolean isAsInProcess(String name) {
         return variable(name).equals(filled(Optional.ofNullable(System.getenv(name))));
     }
 
-    static Optional<String> property(String name) {
+    public static Optional<String> property(String name) {
         return filled(Optional.ofNullable(SdkProfileGuard.property(name)));
     }
 
     /** Returns true if the key variables of the original tools are both set. */
-    boolean hasLegacyKeys() {
+    public boolean hasLegacyKeys() {
         return get("AWS_ACCESS_KEY").isPresent() && get("AWS_SECRET_KEY").isPresent();
     }
 
     /** Returns {@code AWS_ENDPOINT_URL} and the variables for single services, including blank ones. */
-    SortedMap<String, String> endpointVariables() {
+    public SortedMap<String, String> endpointVariables() {
         SortedMap<String, String> found = new TreeMap<>();
         variables.forEach((name, value) -> {
             if (name.equals(ENDPOINT) || name.startsWith(ENDPOINT + "_")) {
@@ -109,7 +118,7 @@ final class AwsEnvironment {
      *
      * @param source the variable or setting that names the file, for the error message
      */
-    Path path(String source, String text) {
+    public Path path(String source, String text) {
         try {
             String home = get("HOME").orElseGet(() -> System.getProperty("user.home", "/"));
             return text.startsWith("~/") ? Path.of(home, text.substring(2)) : Path.of(text);
@@ -125,7 +134,7 @@ final class AwsEnvironment {
      * @param source the option, variable or setting that holds the URL, for the error message
      * @throws RollcallException with {@link ExitCode#CONFIG} if the text is not an http or https URL
      */
-    static URI url(String source, String text) {
+    public static URI url(String source, String text) {
         try {
             URI url = URI.create(text);
             if (url.getHost() != null

@@ -1,4 +1,4 @@
-package io.github.rollcall.aws;
+package io.github.rollcall.aws.internal.config;
 
 import java.util.HashMap;
 import java.util.List;
@@ -16,14 +16,14 @@ import software.amazon.awssdk.profiles.ProfileFile;
  * and only if the SDK cannot parse the files anyway.
  */
 @NullMarked
-final class SdkProfileGuard {
+public final class SdkProfileGuard {
     private static final List<String> FILE_PROPERTIES = List.of("aws.configFile", "aws.sharedCredentialsFile");
     private static final Object LOCK = new Object();
 
     private SdkProfileGuard() {}
 
     /** Runs code that builds a client. */
-    static <T> T build(Supplier<T> builder) {
+    public static <T> T build(Supplier<T> builder) {
         synchronized (LOCK) {
             if (!canSdkParseFiles()) {
                 return withoutFiles(builder);
@@ -33,7 +33,7 @@ final class SdkProfileGuard {
     }
 
     /** Returns a system property, but never a value that another thread has set temporarily. */
-    static @Nullable String property(String name) {
+    public static @Nullable String property(String name) {
         synchronized (LOCK) {
             return System.getProperty(name);
         }

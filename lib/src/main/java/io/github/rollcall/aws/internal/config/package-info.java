@@ -1,0 +1,2 @@
+/** Reads the variables and files that configure calls to AWS. */
+package io.github.rollcall.aws.internal.config;

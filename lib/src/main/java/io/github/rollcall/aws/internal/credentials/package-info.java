@@ -1,0 +1,2 @@
+/** Selects, obtains and renews AWS credentials. */
+package io.github.rollcall.aws.internal.credentials;
