@@ -48,6 +48,11 @@ public final class IdentityOptions extends OptionGroup {
                 : new InstanceIdentity(here.id(), privateIp, here.region(), privateIp.contains(":") ? privateIp : null);
     }
 
+    /** Returns true if {@code --instance-id} names the instance, which may then be another one than this host. */
+    public boolean isInstanceIdGiven() {
+        return instanceId != null;
+    }
+
     /** The metadata service that {@link #instance()} asks: for others that need it, so that it is asked only once. */
     public synchronized InstanceMetadataClient metadata() {
         if (metadata == null) {

@@ -1,6 +1,5 @@
 package io.github.rollcall.etcd;
 
-import com.google.common.primitives.Bytes;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
@@ -11,6 +10,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -131,8 +131,8 @@ public final class PemFiles {
         }
     }
 
-    /** As etcd's own tools do, it takes the certificates and skips whatever else is in the file, such as a key. */
-    private static List<X509Certificate> certificates(Path file) {
+    /** Returns the certificates in a PEM file. As etcd's own tools do, it skips everything else in the file, such as a key. */
+    public static List<X509Certificate> certificates(Path file) {
         List<X509Certificate> found = new ArrayList<>();
         for (Block block : blocks(file, CERTIFICATE)) {
             try {
@@ -184,7 +184,7 @@ public final class PemFiles {
         byte[] info = publicKey.getEncoded();
         int at = info[1] < 0 ? 2 + (info[1] & 0x7F) : 2;
         byte[] algorithm = Arrays.copyOfRange(info, at, at + 2 + info[at + 1]);
-        return der(0x30, Bytes.concat(new byte[] {2, 1, 0}, algorithm, der(4, key)));
+        return der(0x30, concat(new byte[] {2, 1, 0}, algorithm, der(4, key)));
     }
 
     private static byte[] der(int tag, byte[] content) {
@@ -192,7 +192,15 @@ public final class PemFiles {
         byte[] length = n < 128
                 ? new byte[] {(byte) n}
                 : n < 256 ? new byte[] {(byte) 0x81, (byte) n} : new byte[] {(byte) 0x82, (byte) (n >> 8), (byte) n};
-        return Bytes.concat(new byte[] {(byte) tag}, length, content);
+        return concat(new byte[] {(byte) tag}, length, content);
+    }
+
+    private static byte[] concat(byte[]... parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (byte[] part : parts) {
+            all.writeBytes(part);
+        }
+        return all.toByteArray();
     }
 
     /** Finds the blocks in one pass over the file. Any text may stand between them. */

@@ -40,6 +40,10 @@ final class Subcommands {
 
     private static void takeOptions(CommandSpec subcommand, CommandSpec first) {
         for (CommandSpec mixin : first.mixins().values()) {
+            // A command that ignored --check would make the changes that the operator only wanted to test.
+            if (mixin.optionsMap().containsKey("--check")) {
+                continue;
+            }
             for (OptionSpec option : mixin.options()) {
                 if (Stream.of(option.names()).noneMatch(subcommand.optionsMap()::containsKey)) {
                     subcommand.addOption(OptionSpec.builder(option).hidden(true).build());

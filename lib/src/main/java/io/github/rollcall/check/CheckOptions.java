@@ -1,0 +1,68 @@
+package io.github.rollcall.check;
+
+import io.github.rollcall.tool.OptionGroup;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The option {@code --check}. Use this class as a {@code @Mixin} if the command has its own {@code --json} option, and {@link
+ * WithJson} otherwise.
+ */
+@NullMarked
+@Command(optionListHeading = "Checking the set-up:%n")
+public class CheckOptions extends OptionGroup {
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    @Option(
+            names = "--check",
+            order = 1,
+            description = "Test everything that this command line needs, including permissions, print a report and"
+                    + " exit. It is safe in production.")
+    private boolean isRequested;
+
+    /** Creates the options with their defaults, which request no check. */
+    public CheckOptions() {}
+
+    /** Returns true if {@code --check} was given. */
+    public boolean isRequested() {
+        return isRequested;
+    }
+
+    /** Returns true if {@code --json} was given. */
+    public boolean isJson() {
+        OptionSpec json = command == null ? null : command.findOption("--json");
+        return json != null && Boolean.TRUE.equals(json.getValue());
+    }
+
+    /** The options {@code --check} and {@code --json}, for a command that prints no other JSON. */
+    @Command(optionListHeading = "Checking the set-up:%n")
+    public static final class WithJson extends CheckOptions {
+        @Option(names = "--json", order = 2, description = "With --check, print JSON instead of a table.")
+        private boolean isJson;
+
+        /** Creates the options with their defaults, which request no check. */
+        public WithJson() {}
+
+        /**
+         * Returns true if {@code --check} was given.
+         *
+         * @throws io.github.rollcall.tool.RollcallException if only {@code --json} was given
+         */
+        @Override
+        public boolean isRequested() {
+            check(!isJson || super.isRequested(), "--json requires --check");
+            return super.isRequested();
+        }
+
+        @Override
+        public boolean isJson() {
+            return isJson;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.github.rollcall.check.internal;
+
+import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.MissingDependency;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs checks concurrently, and turns every way in which a check can end into a finding. Thread-safe. */
+@NullMarked
+final class Workers implements AutoCloseable {
+    /** This stays below the burst of 20 registrations that Elastic Load Balancing allows. */
+    private static final int CONCURRENCY = 12;
+
+    private final Duration timeLimit;
+    private final ExecutorService supervisors = Executors.newFixedThreadPool(CONCURRENCY, new DaemonThreads("checks"));
+    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private final Log log = Log.of("check");
+
+    Workers(Duration timeLimit) {
+        this.timeLimit = timeLimit;
+    }
+
+    /** Queues a check. Its time limit starts when it runs. */
+    <T> CompletableFuture<T> submit(Supplier<T> check, Function<Finding, T> onFailure) {
+        return CompletableFuture.supplyAsync(() -> supervise(check, onFailure), supervisors);
+    }
+
+    void closeAtEnd(AutoCloseable resource) {
+        resources.push(resource);
+    }
+
+    @Override
+    public void close() {
+        supervisors.shutdownNow();
+        for (AutoCloseable resource : resources) {
+            try {
+                resource.close();
+            } catch (Exception e) {
+                log.trace(e);
+            }
+        }
+    }
+
+    /** The check has its own thread, because a thread that is blocked on a socket cannot be interrupted. */
+    private <T> T supervise(Supplier<T> check, Function<Finding, T> onFailure) {
+        FutureTask<T> task = new FutureTask<>(check::get);
+        new DaemonThreads("check").newThread(task).start();
+        try {
+            return task.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            return onFailure.apply(failure(e));
+        } catch (TimeoutException | InterruptedException e) {
+            task.cancel(true);
+            return onFailure.apply(Finding.failed(
+                    new RollcallException(ExitCode.UNAVAILABLE, "no result within " + Durations.format(timeLimit))));
+        }
+    }
+
+    private Finding failure(ExecutionException thrown) {
+        log.trace(thrown);
+        if (thrown.getCause() instanceof RollcallException known) {
+            return Finding.failed(known);
+        }
+        return MissingDependency.explain(thrown)
+                .map(explanation -> Finding.failed(ExitCode.CONFIG, explanation, "add the dependency to the script"))
+                .orElseGet(() -> Finding.failed(
+                        ExitCode.SOFTWARE, "internal error: " + thrown.getCause(), "run with -vv for a stack trace"));
+    }
+}
