@@ -30,11 +30,18 @@ public final class LeaveOptions extends OptionGroup {
         reasons.clear();
         for (String list : lists) {
             for (String name : list.split(",", -1)) {
-                reasons.add(Arrays.stream(Reason.values())
-                        .filter(reason -> reason.toString().equalsIgnoreCase(name.strip()))
-                        .findFirst()
-                        .orElseThrow(() -> usage("--leave-on contains '" + name
-                                + "': expected spot, scale-in, rebalance or maintenance, separated by commas")));
+                if (name.strip().equalsIgnoreCase("none")) {
+                    reasons.clear();
+                    continue;
+                }
+                reasons.add(
+                        Arrays.stream(Reason.values())
+                                .filter(reason -> reason.toString().equalsIgnoreCase(name.strip()))
+                                .findFirst()
+                                .orElseThrow(
+                                        () -> usage(
+                                                "--leave-on contains '" + name
+                                                        + "': expected spot, scale-in, rebalance or maintenance, separated by commas, or none")));
             }
         }
     }
@@ -53,7 +60,7 @@ public final class LeaveOptions extends OptionGroup {
             description = "How long before a scheduled event the instance leaves (default: ${DEFAULT-VALUE}).")
     Duration maintenanceLead = Duration.ofMinutes(10);
 
-    /** Returns true if {@code --leave-on} was given. */
+    /** Returns true if {@code --leave-on} selects a notice. */
     public boolean isEnabled() {
         return !reasons.isEmpty();
     }

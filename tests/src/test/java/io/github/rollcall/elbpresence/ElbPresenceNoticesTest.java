@@ -82,6 +82,17 @@ class ElbPresenceNoticesTest extends InstanceScene {
     }
 
     @Test
+    void noneClearsTheNoticesBeforeIt() {
+        metadata.targetState("Detached");
+
+        assertThat(watching("--register-only", "--leave-on", "none").run().exit())
+                .isZero();
+
+        assertThat(moto.members(web)).containsExactly(id);
+        assertThat(metadata.requests(TARGET_STATE)).isZero();
+    }
+
+    @Test
     void inAWarmPoolItFinishesStartingAndDoesNotRegister() {
         metadata.targetState("Warmed:Stopped").failing(TARGET_STATE, 1);
         NotifySocket systemd = closedAfterwards(new NotifySocket(folder));
