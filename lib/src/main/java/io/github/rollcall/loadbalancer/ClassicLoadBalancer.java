@@ -2,6 +2,7 @@ package io.github.rollcall.loadbalancer;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ public final class ClassicLoadBalancer implements LoadBalancer {
         // The SDK sends an empty list as an empty parameter, and omits the parameter only for null.
         List<Instance> filter = members.isEmpty() ? null : instances(members);
         return AwsErrors.translate(() -> client.describeInstanceHealth(
-                        r -> r.loadBalancerName(name).instances(filter)))
+                        r -> SingleAttempt.ifRequested(r).loadBalancerName(name).instances(filter)))
                 .instanceStates()
                 .stream()
                 .map(ClassicLoadBalancer::health)
@@ -75,9 +76,9 @@ public final class ClassicLoadBalancer implements LoadBalancer {
 
     @Override
     public Optional<Duration> drainTime() {
-        return Optional.ofNullable(
-                        AwsErrors.translate(() -> client.describeLoadBalancerAttributes(r -> r.loadBalancerName(name)))
-                                .loadBalancerAttributes())
+        return Optional.ofNullable(AwsErrors.translate(() -> client.describeLoadBalancerAttributes(
+                                r -> SingleAttempt.ifRequested(r).loadBalancerName(name)))
+                        .loadBalancerAttributes())
                 .map(LoadBalancerAttributes::connectionDraining)
                 .map(draining -> Boolean.TRUE.equals(draining.enabled()) ? draining.timeout() : Integer.valueOf(0))
                 .map(Duration::ofSeconds);
@@ -86,14 +87,14 @@ public final class ClassicLoadBalancer implements LoadBalancer {
     @Override
     public void register(List<Member> members) {
         AwsErrors.translate(() -> client.registerInstancesWithLoadBalancer(
-                r -> r.loadBalancerName(name).instances(instances(members))));
+                r -> SingleAttempt.ifRequested(r).loadBalancerName(name).instances(instances(members))));
     }
 
     @Override
     public void deregister(List<Member> members) {
         try {
             AwsErrors.translate(() -> client.deregisterInstancesFromLoadBalancer(
-                    r -> r.loadBalancerName(name).instances(instances(members))));
+                    r -> SingleAttempt.ifRequested(r).loadBalancerName(name).instances(instances(members))));
         } catch (RollcallException f) {
             if (!isGone(f) || members.size() != 1) {
                 throw f;

@@ -2,6 +2,7 @@ package io.github.rollcall.loadbalancer;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
@@ -115,6 +116,7 @@ public final class TargetGroupClient implements LoadBalancer {
 
     private static TargetGroup describe(ElasticLoadBalancingV2Client client, Ref ref) {
         var groups = AwsErrors.translate(() -> client.describeTargetGroups(r -> {
+                    SingleAttempt.ifRequested(r);
                     if (ref.isArn()) {
                         r.targetGroupArns(ref.nameOrArn());
                     } else {
@@ -182,7 +184,8 @@ public final class TargetGroupClient implements LoadBalancer {
 
     @Override
     public Optional<Duration> drainTime() {
-        return AwsErrors.translate(() -> client.describeTargetGroupAttributes(r -> r.targetGroupArn(arn)))
+        return AwsErrors.translate(() -> client.describeTargetGroupAttributes(
+                        r -> SingleAttempt.ifRequested(r).targetGroupArn(arn)))
                 .attributes()
                 .stream()
                 .filter(attribute -> "deregistration_delay.timeout_seconds".equals(attribute.key()))
@@ -230,8 +233,8 @@ public final class TargetGroupClient implements LoadBalancer {
     private List<MemberHealth> describe(List<Member> members) {
         // The SDK sends an empty list as an empty parameter, and omits the parameter only for null.
         List<TargetDescription> filter = members.isEmpty() ? null : targets(members, this::listedZone);
-        List<TargetHealthDescription> rows = AwsErrors.translate(() ->
-                        client.describeTargetHealth(r -> r.targetGroupArn(arn).targets(filter)))
+        List<TargetHealthDescription> rows = AwsErrors.translate(() -> client.describeTargetHealth(
+                        r -> SingleAttempt.ifRequested(r).targetGroupArn(arn).targets(filter)))
                 .targetHealthDescriptions();
         List<MemberHealth> healths =
                 rows.stream().map(TargetGroupClient::health).toList();
@@ -273,8 +276,8 @@ public final class TargetGroupClient implements LoadBalancer {
     }
 
     private void register(List<Member> members, Function<Member, String> zone) {
-        AwsErrors.translate(
-                () -> client.registerTargets(r -> r.targetGroupArn(arn).targets(targets(members, zone))));
+        AwsErrors.translate(() -> client.registerTargets(
+                r -> SingleAttempt.ifRequested(r).targetGroupArn(arn).targets(targets(members, zone))));
     }
 
     /** An address with another zone than it was registered with is another target, and AWS answers as if that were gone. */
@@ -291,8 +294,8 @@ public final class TargetGroupClient implements LoadBalancer {
             }
         }
         try {
-            AwsErrors.translate(() ->
-                    client.deregisterTargets(r -> r.targetGroupArn(arn).targets(targets(members, this::listedZone))));
+            AwsErrors.translate(() -> client.deregisterTargets(
+                    r -> SingleAttempt.ifRequested(r).targetGroupArn(arn).targets(targets(members, this::listedZone))));
         } catch (RollcallException f) {
             if (!isGone(f) || members.size() != 1) {
                 throw f;
