@@ -44,7 +44,7 @@ public final class Polling {
 
     /** Returns {@link #ofReads()} with the given source of numbers from 0 to below 1. */
     public static Polling ofReads(DoubleSupplier random) {
-        return new Polling(Duration.ofSeconds(15), Duration.ofSeconds(60), random);
+        return new Polling(Duration.ofSeconds(15), Duration.ofMinutes(1), random);
     }
 
     /** Returns the pace for repeating a failed change: six calls per minute, or two while AWS throttles. */

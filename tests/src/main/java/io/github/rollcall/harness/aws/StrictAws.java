@@ -1,0 +1,319 @@
+package io.github.rollcall.harness.aws;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.tool.Shutdown;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkClient;
+import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.SdkResponse;
+
+/**
+ * One AWS account in one region, with load balancers, target groups, Auto Scaling and Route 53. Unlike moto, it has
+ * request limits, reads that lag, and states that take time. {@code AwsContractTest} lists its assumptions.
+ *
+ * <p>Code reaches it in-process through {@link #clients}, or over HTTP through {@link #url}. It has no thread of its
+ * own: every state follows from the clock. Thread-safe.
+ */
+public final class StrictAws implements AutoCloseable {
+    /** The region of the account. */
+    public static final String REGION = Moto.REGION;
+
+    /** Stands for every operation in a fault or a count. */
+    public static final String ANY = "*";
+
+    static final String VPC = "vpc-0123456789abcdef0";
+    static final String ZONE = REGION + "a";
+
+    /**
+     * One request, after it was processed.
+     *
+     * @param caller the name that was given to {@link #clients}, or the access key of an HTTP request
+     * @param error the error code, or an empty string if the request succeeded
+     */
+    public record Call(Duration time, String caller, String operation, SdkRequest request, String error) {
+        /** Returns true if the request succeeded. */
+        public boolean isAccepted() {
+            return error.isEmpty();
+        }
+    }
+
+    private static final class Fault {
+        String operation;
+        String code;
+        long until = Long.MAX_VALUE;
+        long times = Long.MAX_VALUE;
+        boolean isAfterEffect;
+    }
+
+    final ClassicApi classic = new ClassicApi(this);
+    final TargetGroupsApi targetGroups = new TargetGroupsApi(this);
+    final AutoScalingApi scaling = new AutoScalingApi(this);
+    final Route53Api route53 = new Route53Api(this);
+
+    private final LongSupplier nanoTime;
+    private final long start;
+    private final Consumer<Duration> sleeper;
+    private final Random random;
+    private final List<Fault> faults = new ArrayList<>();
+    private final List<Call> calls = new ArrayList<>();
+    private final List<Consumer<Call>> listeners = new ArrayList<>();
+    private final Set<String> gone = new HashSet<>();
+    private Duration shortestLag = Duration.ZERO;
+    private Duration longestLag = Duration.ZERO;
+    private boolean hasLimits = true;
+    private HttpFront front;
+
+    /** Creates an account on a simulated clock. */
+    public StrictAws(Simulation simulation) {
+        this(simulation::nanoTime, simulation::sleep, simulation.random());
+    }
+
+    /**
+     * Creates an account on any clock, such as a FakeClock or a ManualScheduler.
+     *
+     * @param sleeper waits between the SDK's attempts in {@link #clients}
+     */
+    public StrictAws(LongSupplier nanoTime, Consumer<Duration> sleeper, Random random) {
+        this.nanoTime = nanoTime;
+        this.start = nanoTime.getAsLong();
+        this.sleeper = sleeper;
+        this.random = random;
+    }
+
+    /** Returns an account on the real clock. */
+    public static StrictAws inRealTime() {
+        return new StrictAws(System::nanoTime, Shutdown.byCode()::sleep, new Random());
+    }
+
+    /** Returns the classic load balancer of this name, and creates it if necessary. */
+    public synchronized Balancer classic(String name) {
+        return classic.balancers.computeIfAbsent(name, key -> new Balancer(this, name, null, false));
+    }
+
+    /** Returns the target group of this name, and creates it for instances on port 8080 if necessary. */
+    public synchronized Balancer targetGroup(String name) {
+        return targetGroups.groups.computeIfAbsent(name, key -> new Balancer(this, name, 8080, false));
+    }
+
+    /** Returns the target group of this name, and creates it for addresses on port 8080 if necessary. */
+    public synchronized Balancer ipTargetGroup(String name) {
+        return targetGroups.groups.computeIfAbsent(name, key -> new Balancer(this, name, 8080, true));
+    }
+
+    /** Deletes a load balancer or target group. */
+    public synchronized void delete(Balancer balancer) {
+        classic.balancers.remove(balancer.name, balancer);
+        targetGroups.groups.remove(balancer.name, balancer);
+    }
+
+    /** Returns the Auto Scaling group of this name, and creates it if necessary. */
+    public synchronized ScalingGroup group(String name) {
+        return scaling.groups.computeIfAbsent(name, key -> new ScalingGroup(this, name));
+    }
+
+    /** Returns the hosted zone with this ID, and creates it if necessary. */
+    public synchronized HostedZone zone(String id) {
+        return route53.zones.computeIfAbsent(id, key -> new HostedZone(this));
+    }
+
+    /** Makes load balancers refuse to register an instance, because it is not running. Any other ID is accepted. */
+    public synchronized StrictAws notRunning(String id) {
+        gone.add(id);
+        return this;
+    }
+
+    /** Makes reads of load balancers and Auto Scaling show the state of this long ago. */
+    public StrictAws lag(Duration time) {
+        return lag(time, time);
+    }
+
+    /** Gives each read its own lag in this range, so that a later read can show an earlier state. */
+    public synchronized StrictAws lag(Duration shortest, Duration longest) {
+        shortestLag = shortest;
+        longestLag = longest;
+        return this;
+    }
+
+    /** Turns off the request limits. */
+    public synchronized StrictAws withoutLimits() {
+        hasLimits = false;
+        return this;
+    }
+
+    /** Throttles every request of an operation, such as {@code DeregisterTargets}, for this long. */
+    public StrictAws throttle(String operation, Duration time) {
+        return fail(operation, "Throttling", time);
+    }
+
+    /** Denies an operation until {@link #heal}. */
+    public StrictAws deny(String operation) {
+        return add(operation, "AccessDenied", fault -> {});
+    }
+
+    /** Fails an operation for this long, with a code such as {@code ServiceUnavailable} or {@code ExpiredToken}. */
+    public StrictAws fail(String operation, String code, Duration time) {
+        return add(operation, code, fault -> fault.until = now() + time.toNanos());
+    }
+
+    /** Fails the next requests of an operation. */
+    public StrictAws fail(String operation, String code, int times) {
+        return add(operation, code, fault -> fault.times = times);
+    }
+
+    /** Processes the next requests of an operation, but responds with a server error. */
+    public StrictAws loseResponse(String operation, int times) {
+        return add(operation, "InternalFailure", fault -> {
+            fault.times = times;
+            fault.isAfterEffect = true;
+        });
+    }
+
+    private synchronized StrictAws add(String operation, String code, Consumer<Fault> extent) {
+        Fault fault = new Fault();
+        fault.operation = operation;
+        fault.code = code;
+        extent.accept(fault);
+        faults.add(fault);
+        return this;
+    }
+
+    /** Ends all faults. The limits and the lag remain. */
+    public synchronized StrictAws heal() {
+        faults.clear();
+        return this;
+    }
+
+    /** Calls the listener after each request, while the account is locked. */
+    public synchronized StrictAws afterEachCall(Consumer<Call> listener) {
+        listeners.add(listener);
+        return this;
+    }
+
+    /** Returns the requests of an operation so far, including failed ones and the SDK's retries. */
+    public synchronized List<Call> calls(String operation) {
+        return calls.stream().filter(call -> matches(operation, call.operation)).toList();
+    }
+
+    /** Returns the time since the account was created. */
+    public Duration elapsed() {
+        return Duration.ofNanos(now());
+    }
+
+    /**
+     * Returns clients that call this account directly, at a cost of microseconds. They repeat a failed request as the SDK
+     * does, but run no interceptors.
+     *
+     * @param caller the name under which their calls are recorded
+     * @param retries as {@code --aws-retries}
+     */
+    public AwsClients clients(String caller, int retries) {
+        return new DirectClients(this, caller, retries, sleeper, random).asAwsClients();
+    }
+
+    /** Returns one client that calls this account directly and does not retry, such as a {@code Route53Client}. */
+    public <C extends SdkClient> C client(Class<C> type) {
+        Api api = apis().stream().filter(type::isInstance).findFirst().orElseThrow();
+        return type.cast(new DirectClients(this, "test", 0, sleeper, random).client(api));
+    }
+
+    /** Returns the URL for {@code AWS_ENDPOINT_URL}, and starts to listen on loopback if necessary. */
+    public synchronized URI url() {
+        if (front == null) {
+            front = new HttpFront(this);
+        }
+        return front.url();
+    }
+
+    @Override
+    public void close() {
+        HttpFront started = locked(() -> front);
+        if (started != null) {
+            started.close();
+        }
+    }
+
+    /** Authorizes, throttles and then processes one request. */
+    synchronized SdkResponse handle(Api api, String caller, SdkRequest request) {
+        String operation = Api.operation(request.getClass());
+        String error = "";
+        try {
+            Fault fault = nextFault(operation);
+            if (fault != null && !fault.isAfterEffect) {
+                throw Api.error(fault.code, message(fault.code, operation));
+            }
+            if (hasLimits && !api.admits(operation)) {
+                throw Api.error("Throttling", message("Throttling", operation));
+            }
+            SdkResponse response = api.invoke(operation, request);
+            if (fault != null) {
+                throw Api.error(fault.code, message(fault.code, operation));
+            }
+            return response;
+        } catch (AwsServiceException e) {
+            error = e.awsErrorDetails().errorCode();
+            throw e;
+        } finally {
+            Call call = new Call(elapsed(), caller, operation, request, error);
+            calls.add(call);
+            listeners.forEach(listener -> listener.accept(call));
+        }
+    }
+
+    private Fault nextFault(String operation) {
+        faults.removeIf(fault -> fault.times <= 0 || fault.until <= now());
+        for (Fault fault : faults) {
+            if (matches(fault.operation, operation)) {
+                fault.times--;
+                return fault;
+            }
+        }
+        return null;
+    }
+
+    private static boolean matches(String pattern, String operation) {
+        return pattern.equals(ANY) || pattern.equals(operation);
+    }
+
+    private static String message(String code, String operation) {
+        return switch (code) {
+            case "Throttling" -> "Rate exceeded";
+            case "AccessDenied" -> "User is not authorized to perform " + operation;
+            case "ExpiredToken" -> "The security token included in the request is expired";
+            default -> "The request failed";
+        };
+    }
+
+    List<Api> apis() {
+        return List.of(classic, targetGroups, scaling, route53);
+    }
+
+    long now() {
+        return nanoTime.getAsLong() - start;
+    }
+
+    /** Returns the moment from which a read is answered. */
+    long readTime() {
+        long spread = longestLag.minus(shortestLag).toNanos();
+        return now() - shortestLag.toNanos() - (spread == 0 ? 0 : random.nextLong(spread));
+    }
+
+    boolean isGone(String id) {
+        return gone.contains(id);
+    }
+
+    synchronized <T> T locked(Supplier<T> read) {
+        return read.get();
+    }
+}
