@@ -1,6 +1,5 @@
 package io.github.rollcall.lbmanager.api;
 
-import com.google.common.base.Splitter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,11 +32,9 @@ final class InstanceListFolder implements ExecutionInterceptor {
             .map(tag -> tag.getBytes(StandardCharsets.US_ASCII))
             .toArray(byte[][]::new);
 
-    private static final Splitter SPACES = Splitter.on(' ').omitEmptyStrings();
-
     /** Returns the IDs in the text of an {@code InstanceId} element. */
     static List<String> ids(String text) {
-        return SPACES.splitToList(text);
+        return Stream.of(text.split(" ")).filter(id -> !id.isEmpty()).toList();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager.api;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -31,7 +31,7 @@ public final class RequestBudget {
      * @param burst the size of the bucket
      */
     RequestBudget(double rate, double burst) {
-        this(rate, burst, System::nanoTime, Uninterruptibles::sleepUninterruptibly);
+        this(rate, burst, System::nanoTime, RequestBudget::sleepUninterruptibly);
     }
 
     RequestBudget(double rate, double burst, LongSupplier nanoTime, Consumer<Duration> sleep) {
@@ -62,6 +62,22 @@ public final class RequestBudget {
             }
         } else {
             sleep.accept(take());
+        }
+    }
+
+    /** An interrupt must not let a request exceed the rate, so it takes effect only after the wait. */
+    private static void sleepUninterruptibly(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        boolean wasInterrupted = false;
+        for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(left);
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
