@@ -1,6 +1,5 @@
 package io.github.rollcall.lbmanager;
 
-import com.google.common.io.ByteStreams;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -12,10 +11,13 @@ import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.HttpCall;
+import io.github.rollcall.tool.internal.http.HttpReply;
+import io.github.rollcall.tool.internal.http.ResponseTooLargeException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.HttpURLConnection;
+import java.io.Reader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -114,21 +116,21 @@ public final class RemoteStatus {
 
     private static Status fetch(URI url) {
         try {
-            HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-            connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-            connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
-            connection.setInstanceFollowRedirects(false);
-            if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw foreign(url, ": HTTP " + connection.getResponseCode());
+            HttpReply reply = HttpCall.get(url, CONNECT_TIMEOUT)
+                    .readTimeout(READ_TIMEOUT)
+                    .sizeLimit(MAX_MEBIBYTES * 1_024 * 1_024)
+                    .send();
+            if (reply.status() != 200) {
+                throw foreign(url, ": HTTP " + reply.status());
             }
-            try (InputStream body = ByteStreams.limit(connection.getInputStream(), MAX_MEBIBYTES * 1_024L * 1_024L)) {
-                return toStatus(
-                        url, gson().fromJson(new InputStreamReader(body, StandardCharsets.UTF_8), Document.class));
-            }
+            Reader body = new InputStreamReader(new ByteArrayInputStream(reply.bytes()), StandardCharsets.UTF_8);
+            return toStatus(url, gson().fromJson(body, Document.class));
+        } catch (ResponseTooLargeException e) {
+            throw foreign(url, ": it is larger than " + MAX_MEBIBYTES + " MiB");
         } catch (IOException e) {
             throw new RollcallException(ExitCode.UNAVAILABLE, url + " cannot be reached: " + e.getMessage(), e);
         } catch (JsonParseException e) {
-            throw foreign(url, ": the JSON is malformed, incomplete or larger than " + MAX_MEBIBYTES + " MiB");
+            throw foreign(url, ": the JSON is malformed or incomplete");
         }
     }
 

@@ -8,11 +8,11 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.PemFiles;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.HttpCall;
+import io.github.rollcall.tool.internal.http.HttpReply;
+import io.github.rollcall.tool.internal.http.ResponseTooLargeException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.PasswordAuthentication;
-import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -24,7 +24,6 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +82,9 @@ public final class V2Client {
 
     private Listing listCurrent() {
         try {
-            HttpURLConnection http = open("recursive=true&quorum=true", timeout);
-            try {
-                return listing(http);
-            } finally {
-                http.disconnect();
-            }
+            return listing(request("recursive=true&quorum=true").send());
+        } catch (ResponseTooLargeException e) {
+            throw failure(ExitCode.CONFIG, "returned more than 16 MiB of keys below " + path);
         } catch (IOException e) {
             throw failure(ExitCode.UNAVAILABLE, "cannot be reached: " + RollcallException.reason(e));
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException | NumberFormatException e) {
@@ -103,13 +99,9 @@ public final class V2Client {
      */
     public boolean awaitChange(long index, Duration limit) {
         try {
-            HttpURLConnection http = open("recursive=true&wait=true&waitIndex=" + (index + 1), limit);
-            try {
-                // etcd sends the headers at once, and the body when a key has changed.
-                return http.getResponseCode() == 200 && http.getInputStream().read() >= 0;
-            } finally {
-                http.disconnect();
-            }
+            // etcd sends the headers at once, and the body when a key has changed.
+            HttpReply reply = request("recursive=true&wait=true&waitIndex=" + (index + 1)).readTimeout(limit).send();
+            return reply.status() == 200 && reply.bytes().length > 0;
         } catch (SocketTimeoutException e) {
             return true;
         } catch (IOException | RollcallException e) {
@@ -117,30 +109,25 @@ public final class V2Client {
         }
     }
 
-    private HttpURLConnection open(String query, Duration readTimeout) throws IOException {
+    private HttpCall request(String query) {
         String encoded = URLEncoder.encode(path, StandardCharsets.UTF_8).replace("%2F", "/");
         URI url = URI.create(endpoints.get(current) + "/v2/keys" + encoded + "?" + query);
-        HttpURLConnection http = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
-        if (http instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(PemFiles.sslContext(options.trust(), options.certificate(), options.key())
-                    .getSocketFactory());
-        }
+        HttpCall call = HttpCall.get(url, timeout)
+                .sizeLimit(LARGEST_RESPONSE)
+                .tls(https -> https.setSSLSocketFactory(
+                        PemFiles.sslContext(options.trust(), options.certificate(), options.key()).getSocketFactory()));
         if (login != null) {
             String credentials = login.getUserName() + ":" + new String(login.getPassword());
-            http.setRequestProperty(
+            call.header(
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
         }
-        // Another host must not receive the password.
-        http.setInstanceFollowRedirects(false);
-        http.setConnectTimeout((int) timeout.toMillis());
-        http.setReadTimeout((int) readTimeout.toMillis());
-        return http;
+        return call;
     }
 
-    private Listing listing(HttpURLConnection http) throws IOException {
-        int status = http.getResponseCode();
-        long index = http.getHeaderFieldLong("X-Etcd-Index", -1);
+    private Listing listing(HttpReply reply) {
+        int status = reply.status();
+        long index = reply.header("X-Etcd-Index").map(Long::parseLong).orElse(-1L);
         if (status == 401 || status == 403) {
             throw failure(ExitCode.REFUSED, "refused access to " + path + " (HTTP " + status + ")");
         }
@@ -152,19 +139,11 @@ public final class V2Client {
         if (index < 0 || (status != 200 && status != 404)) {
             throw failure(ExitCode.UNAVAILABLE, "returned HTTP " + status + " without a list of keys");
         }
-        JsonObject body = body(status == 200 ? http.getInputStream() : http.getErrorStream());
+        JsonObject body = JsonParser.parseString(reply.text()).getAsJsonObject();
         if (status == 404 && field(body, "errorCode").getAsInt() == KEY_NOT_FOUND) {
             return new Listing(index, Optional.empty());
         }
         return new Listing(index, Optional.of(leaves(field(body, "node").getAsJsonObject())));
-    }
-
-    private JsonObject body(@Nullable InputStream stream) throws IOException {
-        byte[] bytes = stream == null ? new byte[0] : stream.readNBytes(LARGEST_RESPONSE + 1);
-        if (bytes.length > LARGEST_RESPONSE) {
-            throw failure(ExitCode.CONFIG, "returned more than 16 MiB of keys below " + path);
-        }
-        return JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8)).getAsJsonObject();
     }
 
     /** Collects the keys of a tree without recursion. A key also expires if one of its directories has a TTL. */
