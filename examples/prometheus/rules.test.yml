@@ -33,7 +33,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: a, target: elb/web}
             exp_annotations:
-              summary: "a is registered with elb/web, but gets no traffic"
+              summary: "a is registered with elb/web, but receives no traffic"
               runbook: "On the instance, run elb-presence --status with --elb NAME or --target-group NAME to see the reason. Then inspect the health check."
       - {eval_time: 9m, alertname: RollcallOutOfService, exp_alerts: []}
       - eval_time: 6m
@@ -68,7 +68,7 @@ tests:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/web}
             exp_annotations:
               summary: "3 removals from elb/r/web are held back"
-              runbook: "http://127.0.0.1:9102/status.json on the instance names the guard. Restore the keys, change the guard, or restart every replica with --accept-reset."
+              runbook: "Open http://127.0.0.1:9102/status.json on the instance to see which guard applies. Restore the keys, change the guard, or restart every replica with --accept-reset."
       - {eval_time: 3m, alertname: RollcallNoSuccess, exp_alerts: []}
       # Not of web, whose removals are held back: that has an alert of its own.
       - eval_time: 6m
@@ -77,14 +77,14 @@ tests:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/api}
             exp_annotations:
               summary: "elb/r/api has not been reconciled for three resync intervals"
-              runbook: "http://127.0.0.1:9102/status.json on the instance shows the last response from AWS."
+              runbook: "Open http://127.0.0.1:9102/status.json on the instance to see the last error from AWS."
       - eval_time: 6m
         alertname: RollcallMalformedKeys
         exp_alerts:
           - exp_labels: {severity: ticket, instance: m1}
             exp_annotations:
               summary: "2 keys below lbmanager's --config-path are ignored"
-              runbook: "lbmanager's log names each key and what was expected."
+              runbook: "Correct or delete the keys. lbmanager's log names each key and the expected form."
       - {eval_time: 4m, alertname: RollcallEtcdSilent, exp_alerts: []}
       - eval_time: 6m
         alertname: RollcallEtcdSilent
@@ -100,27 +100,27 @@ tests:
           - exp_labels: {severity: page, instance: d, container: web}
             exp_annotations:
               summary: "The keys of web on d are out of date in etcd"
-              runbook: "GET /readyz names the reason. etcd is unreachable or refuses the request."
+              runbook: "etcd is unreachable or refuses the request. Open /readyz on the instance to see the reason."
       - eval_time: 3m
         alertname: RollcallNotReady
         exp_alerts:
           - exp_labels: {severity: page, job: rollcall, instance: a}
             exp_annotations:
-              summary: "a does not respond"
-              runbook: "Run systemctl status on the host. If the daemon responds, GET /readyz names the reason."
+              summary: "a cannot be scraped"
+              runbook: "Run systemctl status on the host. If the daemon is running, open /readyz to see the reason."
       - eval_time: 5m
         alertname: RollcallDockerSilent
         exp_alerts:
           - exp_labels: {severity: page, instance: d}
             exp_annotations:
               summary: "etcd-presence on d has had no response from Docker for two minutes"
-              runbook: "GET /readyz names the reason, which can be etcd during start-up. Run docker ps on the host. The keys stay unchanged during the outage."
+              runbook: "Run docker ps on the host, and open /readyz to see the reason. During start-up, the cause can also be etcd. The keys stay unchanged during the outage."
       - eval_time: 12m
         alertname: RollcallAwsRefuses
         exp_alerts:
           - exp_labels: {severity: page, instance: a, operation: RegisterTargets}
             exp_annotations:
-              summary: "AWS refuses RegisterTargets for a"
+              summary: "AWS denies RegisterTargets for a"
               runbook: "Compare the instance's role with the policy in examples/iam."
       - eval_time: 14m
         alertname: RollcallEtcdLeasesLost

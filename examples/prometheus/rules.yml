@@ -1,5 +1,5 @@
-# Alerts for what deserves waking an operator; each names what to do first. Checked by promtool test rules.
-# Call the Prometheus job that scrapes the daemons "rollcall": without that no alert fires where all copies of one are dead.
+# Alerts for the Rollcall daemons. Each runbook annotation names the first step. Test them with promtool test rules.
+# Name the Prometheus job that scrapes the daemons "rollcall". Otherwise no alert fires if all replicas of a daemon are down.
 groups:
   - name: rollcall
     rules:
@@ -8,7 +8,7 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} is registered with {{ $labels.target }}, but gets no traffic"
+          summary: "{{ $labels.instance }} is registered with {{ $labels.target }}, but receives no traffic"
           runbook: "On the instance, run elb-presence --status with --elb NAME or --target-group NAME to see the reason. Then inspect the health check."
       - alert: RollcallNotRegistered
         # An instance in standby or in a warm pool is meant to be deregistered.
@@ -25,14 +25,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.load_balancer }} has not been reconciled for three resync intervals"
-          runbook: "http://127.0.0.1:9102/status.json on the instance shows the last response from AWS."
+          runbook: "Open http://127.0.0.1:9102/status.json on the instance to see the last error from AWS."
       - alert: RollcallRemovalsHeldBack
         expr: rollcall_lb_held_back_changes > 0 and on(instance) rollcall_leader == 1
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} removals from {{ $labels.load_balancer }} are held back"
-          runbook: "http://127.0.0.1:9102/status.json on the instance names the guard. Restore the keys, change the guard, or restart every replica with --accept-reset."
+          runbook: "Open http://127.0.0.1:9102/status.json on the instance to see which guard applies. Restore the keys, change the guard, or restart every replica with --accept-reset."
       - alert: RollcallNoLeader
         expr: sum(rollcall_leader) == 0
         for: 1m
@@ -41,7 +41,7 @@ groups:
           summary: "No replica of lbmanager is the leader"
           runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
       - alert: RollcallTwoLeaders
-        # Two copies without --ha ask AWS twice, and one that is cut off from etcd undoes the other's changes for a while.
+        # Two replicas without --ha send every request twice, and a replica that is cut off from etcd registers old members again.
         expr: sum(rollcall_leader) > 1
         for: 2m
         labels: {severity: ticket}
@@ -54,7 +54,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} keys below lbmanager's --config-path are ignored"
-          runbook: "lbmanager's log names each key and what was expected."
+          runbook: "Correct or delete the keys. lbmanager's log names each key and the expected form."
       - alert: RollcallEtcdSilent
         # Three times --resync.
         expr: time() - rollcall_etcd_last_seen_timestamp_seconds > 180
@@ -69,22 +69,22 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The keys of {{ $labels.container }} on {{ $labels.instance }} are out of date in etcd"
-          runbook: "GET /readyz names the reason. etcd is unreachable or refuses the request."
+          runbook: "etcd is unreachable or refuses the request. Open /readyz on the instance to see the reason."
       - alert: RollcallNotReady
         expr: up{job="rollcall"} == 0
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} does not respond"
-          runbook: "Run systemctl status on the host. If the daemon responds, GET /readyz names the reason."
+          summary: "{{ $labels.instance }} cannot be scraped"
+          runbook: "Run systemctl status on the host. If the daemon is running, open /readyz to see the reason."
       - alert: RollcallDockerSilent
-        # With a long --interval Docker is asked rarely: only where it did not answer is it not ready.
+        # With a long --interval, Docker is rarely polled. The alert therefore also requires that the daemon is not ready.
         expr: time() - rollcall_docker_last_seen_timestamp_seconds > 120 and on (job, instance) rollcall_ready == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "etcd-presence on {{ $labels.instance }} has had no response from Docker for two minutes"
-          runbook: "GET /readyz names the reason, which can be etcd during start-up. Run docker ps on the host. The keys stay unchanged during the outage."
+          runbook: "Run docker ps on the host, and open /readyz to see the reason. During start-up, the cause can also be etcd. The keys stay unchanged during the outage."
       - alert: RollcallEtcdLeasesLost
         expr: sum without (container) (increase(rollcall_lease_losses_total[15m])) > 2
         labels: {severity: ticket}
@@ -96,5 +96,5 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "AWS refuses {{ $labels.operation }} for {{ $labels.instance }}"
+          summary: "AWS denies {{ $labels.operation }} for {{ $labels.instance }}"
           runbook: "Compare the instance's role with the policy in examples/iam."

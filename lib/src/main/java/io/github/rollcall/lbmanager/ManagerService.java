@@ -187,7 +187,7 @@ public final class ManagerService implements Monitored {
         if (!shutdown.isRequested()) {
             phase = Phase.READY;
             log.info("ready", "leads", leadership.isContested() ? loop.isActive() : null);
-            monitoring.ready("manages " + loop.snapshots().size() + " load balancers");
+            monitoring.ready("managing " + loop.snapshots().size() + " load balancers");
         }
     }
 

@@ -294,7 +294,7 @@ class LoadBalancerReconcilerTest {
         });
 
         assertThat(log)
-                .containsOnlyOnce("i-2 is not in service after 2s (--switch-timeout): the old member stays until it is")
+                .containsOnlyOnce("i-2 is not in service after 2s (--switch-timeout): the old member stays registered")
                 .contains("recovered");
     }
 
@@ -755,7 +755,7 @@ class LoadBalancerReconcilerTest {
         reconcile();
         aws.members = null;
         read();
-        assertThatThrownBy(this::reconcile).hasMessageStartingWith("AWS has no " + web);
+        assertThatThrownBy(this::reconcile).hasMessageStartingWith(web + " does not exist in AWS");
 
         delete("i-1");
 

@@ -41,10 +41,10 @@ class RemoteStatusTest extends LbManagerFixture {
         put("elb/us-east-1/no-such/multiple", List.of("i-1"));
         put("elb/us-east-1/" + web + "/multiple", List.of("i-bad", "typo-1", "typo-2"));
         aws.error("RegisterInstancesWithLoadBalancer", AwsProxy.ALWAYS, 400, "InvalidInstance", "not running");
-        manager("--http", http).says("member=i-bad").says("AWS has no");
+        manager("--http", http).says("member=i-bad").says("does not exist in AWS");
 
         assertThat(from("http://" + http).err())
-                .contains("warning: AWS has no elb/us-east-1/no-such")
+                .contains("warning: elb/us-east-1/no-such does not exist in AWS")
                 .contains(web + ": cannot register i-bad: not accepted by AWS: not running")
                 .contains("malformed key /lbManager/elb/us-east-1/" + web + "/multiple/typo-1 is ignored")
                 .contains("multiple/typo-2 is ignored: 'typo-2' is not an instance id");
@@ -59,7 +59,7 @@ class RemoteStatusTest extends LbManagerFixture {
         manager("--ha").says("leader: leads");
         manager("--ha", "--http", http);
 
-        await().untilAsserted(() -> assertThat(from("http://" + http).err()).contains("this replica stands by for "));
+        await().untilAsserted(() -> assertThat(from("http://" + http).err()).contains("is on standby", "stands by for "));
     }
 
     @Test

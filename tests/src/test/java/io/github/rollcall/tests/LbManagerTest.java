@@ -452,7 +452,7 @@ class LbManagerTest extends LbManagerScene {
         Run run = manager();
 
         awaitMembers(id);
-        run.says("elb/us-east-1/no-such: error: AWS has no elb/us-east-1/")
+        run.says("elb/us-east-1/no-such: error: elb/us-east-1/no-such does not exist in AWS")
                 .says("malformed key, ignored: 'both' is not a class: expected single or multiple")
                 .says(
                         "malformed key, ignored: it has no TYPE/REGION/NAME/CLASS before the member key=/lbManager/nonsense");
@@ -463,7 +463,7 @@ class LbManagerTest extends LbManagerScene {
         String late = Moto.name("late");
         String id = instance();
         etcd.put(elb(late, "multiple", id), "");
-        manager().says("AWS has no elb/us-east-1/");
+        manager().says(" does not exist in AWS");
 
         moto.classic(late);
 

@@ -213,7 +213,7 @@ public final class LoadBalancerReconciler {
                 state.switchOverTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
                         successor + " is not in service after " + Durations.format(timeout)
-                                + " (--switch-timeout): the old member stays until it is"));
+                                + " (--switch-timeout): the old member stays registered"));
                 state.retryScheduled(delay);
             }
             return Optional.of(delay);

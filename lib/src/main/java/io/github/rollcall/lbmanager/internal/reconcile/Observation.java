@@ -59,7 +59,7 @@ public sealed interface Observation {
         if (this instanceof Missing missing) {
             return Optional.of(new RollcallException(
                     ExitCode.CONFIG,
-                    "AWS has no " + missing.id() + ": check the region and the name (Route 53: the zone) in its keys"));
+                    missing.id() + " does not exist in AWS; check the region and the name or zone ID in its keys"));
         }
         return this instanceof Failed failed ? Optional.of(failed.cause()) : Optional.empty();
     }

@@ -150,7 +150,7 @@ public final class ManagerStatus {
         ChangePlan plan = state.plan();
         return error(
                 state.id() + ": held back: " + plan.holdReason() + ": " + MemberNames.of(plan.heldBack()),
-                "put the keys back, restart with another limit, or correct the problem that the message names");
+                "write the keys again, restart with another limit, or correct the problem that the message names");
     }
 
     private void addMalformedKeys(List<Status.Notice> notices) {
