@@ -236,7 +236,8 @@ class LbManager extends Tool {
             header = "Deletes all keys, so that every member of every managed load balancer is deregistered.",
             description = "%nWarning: lbmanager then empties these load balancers and deletes these DNS records,"
                     + " immediately if it is running and otherwise at its next start. Only its --policy, --min-members"
-                    + " and --max-removals can keep members. On a terminal, purge asks for confirmation.",
+                    + " and --max-removals can keep members. If you type purge at a prompt, it asks for confirmation."
+                    + " In a script, it does not ask.",
             exitCodeList = {
                 "0:success",
                 "64:invalid option",

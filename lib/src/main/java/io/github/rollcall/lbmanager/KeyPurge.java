@@ -50,14 +50,15 @@ public final class KeyPurge {
     }
 
     /**
-     * Deletes the keys. If standard input and standard output are a terminal, it first shows the consequences and asks.
+     * Deletes the keys. If a person typed the command on a terminal, it first shows the consequences and asks. It never
+     * asks in a script.
      *
      * @return 0, or {@link ExitCode#TEMPORARY} if the user did not confirm
      */
     @SuppressWarnings("SystemConsoleNull") // The check covers both behaviors of the JDK.
     public int confirmAndRun(PrintStream out) {
         Console console = System.console();
-        if (console == null || !isTerminal(console)) {
+        if (console == null || !isTerminal(console) || !TypedCommand.isThisProcess()) {
             return run(out);
         }
         return confirmAndRun(out, question -> {
