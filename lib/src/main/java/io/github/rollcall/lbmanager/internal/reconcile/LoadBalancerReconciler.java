@@ -238,6 +238,12 @@ public final class LoadBalancerReconciler {
         @Override
         public Optional<Duration> settle(ChangePlan plan) {
             state.planned(plan);
+            // Deleting a record cannot be corrected later, so it needs proof that the members are gone.
+            boolean deletesRecord = (desired.members().isEmpty() && plan.heldBack().isEmpty()) || planner.ownsAbsentMembers(before, actual);
+            Optional<Duration> untilReliable = deletesRecord && before.reliability() != LoadBalancerSnapshot.Reliability.RELIABLE
+                    && before.refusals().reasons().isEmpty()
+                    ? Optional.of(state.awaitReliableRead())
+                    : Optional.empty();
             state.settled(desired);
             if (!before.refusals().reasons().isEmpty()) {
                 Duration delay = Duration.ofNanos(Math.max(1, before.refusals().retryAt() - nanoTime.getAsLong()));
@@ -246,6 +252,12 @@ public final class LoadBalancerReconciler {
             }
             if (desired.members().isEmpty() && before.management() != Management.CONFIRMED_WITHOUT_KEYS) {
                 return confirmWithoutKeys();
+            }
+            if (untilReliable.isPresent()) {
+                if (untilReliable.get().isZero()) {
+                    state.readFinished(state.readStarted(), read(state));
+                }
+                return untilReliable;
             }
             // Superseded keys stay while members are held back, so that deleting a mistaken key restores the previous
             // state.

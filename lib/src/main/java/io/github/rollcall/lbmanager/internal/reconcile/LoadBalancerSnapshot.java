@@ -23,8 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record LoadBalancerSnapshot(
         LoadBalancerId id,
-        Observation observation,
-        Management management,
+        Observation observation, Reliability reliability, Management management,
         Set<Member> owned,
         ChangePlan plan,
         Refusals refusals,
@@ -35,6 +34,18 @@ public record LoadBalancerSnapshot(
         long changes,
         long failures) {
     static final ChangePlan NO_PLAN = new ChangePlan(Set.of(), Set.of(), Set.of(), null);
+
+    /** Whether the observation proves that a member is absent. AWS shows a change some seconds late. */
+    enum Reliability {
+        RELIABLE,
+        /**
+         * The observation may lack a registration by the previous leader, by a request that failed, or by a request that preceded
+         * the last read. It is good enough for changes, which a resync corrects, but not for deleting a record.
+         */
+        PROVISIONAL,
+        /** The observation is provisional, and a step waits for the next read. */
+        AWAITED
+    }
 
     /** Whether lbmanager is responsible for a load balancer. */
     enum Management {
@@ -50,8 +61,7 @@ public record LoadBalancerSnapshot(
     public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation) {
         return new LoadBalancerSnapshot(
                 id,
-                observation,
-                Management.UNMANAGED,
+                observation, Reliability.RELIABLE, Management.UNMANAGED,
                 Set.of(),
                 NO_PLAN,
                 Refusals.NONE,
@@ -73,8 +83,8 @@ public record LoadBalancerSnapshot(
                 .or(() -> refusals.reasons().values().stream().findFirst());
     }
 
-    /** Returns true if no switch-over is pending, or if the pending one has timed out. */
+    /** Returns true if neither a switch-over nor a read is awaited, or if the wait has failed or timed out. */
     public boolean isSettled() {
-        return switchOver.isEmpty() || failure.isPresent();
+        return (switchOver.isEmpty() && reliability != Reliability.AWAITED) || failure.isPresent();
     }
 }

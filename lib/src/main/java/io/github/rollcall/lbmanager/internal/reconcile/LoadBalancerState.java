@@ -4,13 +4,17 @@ import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.DesiredMembers;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Management;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Reliability;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.MemberWait;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class LoadBalancerState {
     /** Orders reads and changes. The result of a read is discarded if something newer has become known since it began. */
-    public record Ticket(long number) {}
+    public record Ticket(long number, Instant startedAt) {}
 
     /** How the last reconciliation relates to the current keys and observation. */
     private enum Progress {
@@ -54,6 +58,18 @@ public final class LoadBalancerState {
     private long failures;
     private Progress progress = Progress.OUTDATED;
 
+    /** A read that begins before this time may not show the latest change. */
+    private Instant reliableFrom = Instant.MIN;
+
+    /** The observation may lack a change, and no read has begun since {@link #reliableFrom}. */
+    private boolean isProvisional;
+
+    /** The next step waits for a reliable read. */
+    private boolean awaitsReliableRead;
+
+    /** A change has been sent, and AWS has not confirmed it. */
+    private boolean isChanging;
+
     public LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
         this.clock = clock;
@@ -71,9 +87,7 @@ public final class LoadBalancerState {
 
     public synchronized LoadBalancerSnapshot snapshot() {
         return new LoadBalancerSnapshot(
-                id,
-                observation,
-                management,
+                id, observation, reliability(), management,
                 owned,
                 plan,
                 refusals,
@@ -83,6 +97,13 @@ public final class LoadBalancerState {
                 retryAt,
                 changes,
                 failures);
+    }
+
+    private Reliability reliability() {
+        if (!isProvisional) {
+            return Reliability.RELIABLE;
+        }
+        return awaitsReliableRead ? Reliability.AWAITED : Reliability.PROVISIONAL;
     }
 
     /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
@@ -102,7 +123,7 @@ public final class LoadBalancerState {
     // --- reads
 
     public synchronized Ticket readStarted() {
-        return new Ticket(++lastTicket);
+        return new Ticket(++lastTicket, clock.instant());
     }
 
     public synchronized void readFinished(Ticket ticket, Observation result) {
@@ -110,6 +131,10 @@ public final class LoadBalancerState {
             return;
         }
         observedAt = ticket.number();
+        if (result instanceof Observation.Members) {
+            boolean mayLag = ticket.startedAt().isBefore(reliableFrom);
+            isProvisional = mayLag && (isProvisional || !result.equals(observation));
+        }
         if (!result.equals(observation)) {
             observation = result;
             progress = Progress.OUTDATED;
@@ -117,6 +142,15 @@ public final class LoadBalancerState {
             // The old objects are kept, so the new ones are collected young.
             lastSuccess = clock.instant();
         }
+    }
+
+    /** Records that the next step needs a reliable read, and returns the time until one is possible. */
+    synchronized Duration awaitReliableRead() {
+        awaitsReliableRead = true;
+        Instant now = clock.instant();
+        // A clock that was set back must not prolong the wait.
+        reliableFrom = Collections.min(List.of(reliableFrom, now.plus(MemberWait.LISTING_DELAY)));
+        return now.isBefore(reliableFrom) ? Duration.between(now, reliableFrom) : Duration.ZERO;
     }
 
     synchronized void readFailed() {
@@ -143,6 +177,14 @@ public final class LoadBalancerState {
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
         assume(new Observation.Unread());
+        if (record.isPresent()) {
+            mayHaveChanged();
+        }
+    }
+
+    private void mayHaveChanged() {
+        reliableFrom = clock.instant().plus(MemberWait.LISTING_DELAY);
+        isProvisional = true;
     }
 
     /** etcd now has a record of the load balancer with these owned members. */
@@ -153,6 +195,7 @@ public final class LoadBalancerState {
 
     /** A step begins. This must precede reading the keys and the snapshot for that step. */
     public synchronized void stepStarted() {
+        awaitsReliableRead = false;
         progress = Progress.CURRENT;
     }
 
@@ -178,12 +221,15 @@ public final class LoadBalancerState {
     // --- changes
 
     synchronized void changeStarted() {
+        isChanging = true;
         changes++;
     }
 
     /** AWS has accepted a change, which has led to these members. */
     public synchronized void changed(Observation.Members result) {
         assume(result);
+        isChanging = false;
+        reliableFrom = clock.instant().plus(MemberWait.LISTING_DELAY);
         outage.recovered();
         lastSuccess = clock.instant();
     }
@@ -194,6 +240,7 @@ public final class LoadBalancerState {
      * @param revision the revision of the newest key
      */
     synchronized void registrationTried(Map<Member, RollcallException> refused, long revision, long now) {
+        isChanging = false;
         failures += refused.size();
         refusals = refusals.after(refused, revision, now);
     }
@@ -231,8 +278,7 @@ public final class LoadBalancerState {
         retryAt = Optional.empty();
         if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {
             lastSuccess = clock.instant();
-            if (progress == Progress.CURRENT
-                    && !desired.members().isEmpty()
+            if (progress == Progress.CURRENT && !awaitsReliableRead && !desired.members().isEmpty()
                     && desired.stale().isEmpty()) {
                 progress = Progress.IN_SYNC;
             }
@@ -256,6 +302,10 @@ public final class LoadBalancerState {
     public synchronized int failed(RollcallException cause) {
         failures++;
         assume(new Observation.Unread());
+        if (isChanging) {
+            isChanging = false;
+            mayHaveChanged();
+        }
         outage.failed(cause);
         return outage.failures();
     }

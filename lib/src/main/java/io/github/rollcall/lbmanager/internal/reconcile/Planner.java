@@ -54,7 +54,7 @@ public final class Planner {
         if (!state.isManaged()) {
             return new Step.Adopt();
         }
-        if (rules.policy() == ChangeRules.Policy.OWNED && !actual.containsAll(state.owned())) {
+        if (ownsAbsentMembers(state, situation.actual()) && state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
             return new Step.Disown(Set.copyOf(Sets.intersection(state.owned(), actual)));
         }
         if (ttlToSet(situation.actual(), situation.desired()).isPresent()) {
@@ -68,6 +68,11 @@ public final class Planner {
                     : new Step.Register(missing);
         }
         return removal(situation, wanted);
+    }
+
+    /** Returns true if {@code --policy owned} has recorded members that are not registered. */
+    boolean ownsAbsentMembers(LoadBalancerSnapshot state, Observation.Members actual) {
+        return rules.policy() == ChangeRules.Policy.OWNED && !actual.members().containsAll(state.owned());
     }
 
     /** Returns the TTL that a domain name with keys must be given, if it has another one. */
