@@ -134,6 +134,13 @@ final class ManagerStateStore implements ManagerRecords {
         write(etcd.transaction().put(key(configPath, "cluster"), id));
     }
 
+    @Override
+    public Map<String, Long> readKeys(String prefix) {
+        Map<String, Long> revisions = new HashMap<>();
+        etcd.all(configPath + "/" + prefix).forEach(entry -> revisions.put(entry.key().substring(configPath.length() + 1), entry.modRevision()));
+        return revisions;
+    }
+
     /** Deletes keys that were not put again since. */
     @Override
     public void deleteUnchanged(Collection<DesiredMembers.Key> keys) {

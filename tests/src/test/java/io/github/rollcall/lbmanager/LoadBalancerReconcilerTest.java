@@ -172,6 +172,7 @@ class LoadBalancerReconcilerTest {
 
     private void delete(String... ids) {
         for (String id : ids) {
+            etcd.transaction().delete(path + "/" + web + "/multiple/" + id).delete(path + "/" + web + "/single/" + id).commit();
             keys.apply(Map.of(path + "/" + web + "/multiple/" + id, 0L, path + "/" + web + "/single/" + id, 0L));
         }
     }

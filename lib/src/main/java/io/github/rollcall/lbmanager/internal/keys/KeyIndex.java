@@ -9,10 +9,12 @@ import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ public final class KeyIndex {
     private final String prefix;
     private final Map<LoadBalancerId, BalancerKeys> balancers = new HashMap<>();
     private final MalformedKeys malformed = new MalformedKeys();
+
+    /** Keys can spell a domain name in several ways. These are the prefixes that have been seen and differ from the ID. */
+    private final Map<LoadBalancerId, Set<String>> otherPrefixes = new HashMap<>();
 
     /**
      * Creates a state without keys.
@@ -63,6 +68,10 @@ public final class KeyIndex {
     private void update(LoadBalancerId id, String text, long revision) {
         BalancerKeys keys = balancers.computeIfAbsent(id, absent -> new BalancerKeys());
         keys.update(text, revision);
+        if (id.kind() == LoadBalancerId.Kind.ROUTE53 && !text.startsWith(id + "/")) {
+            int classStart = text.lastIndexOf('/', text.lastIndexOf('/') - 1) + 1;
+            otherPrefixes.computeIfAbsent(id, absent -> new HashSet<>()).add(text.substring(0, classStart));
+        }
         if (keys.isEmpty()) {
             balancers.remove(id);
         }
@@ -72,6 +81,23 @@ public final class KeyIndex {
     public synchronized DesiredMembers members(LoadBalancerId balancer) {
         BalancerKeys keys = balancers.get(balancer);
         return keys == null ? NO_KEYS : keys.members();
+    }
+
+    /** Returns the prefixes of a load balancer's keys, relative to the configuration path. */
+    public synchronized List<String> prefixesOf(LoadBalancerId balancer) {
+        return Stream.concat(Stream.of(balancer + "/"), otherPrefixes.getOrDefault(balancer, Set.of()).stream()).toList();
+    }
+
+    /** Returns the members that these keys of one load balancer ask for. Malformed keys are skipped. */
+    public static DesiredMembers membersIn(Map<String, Long> revisions) {
+        KeyValidator validator = new KeyValidator();
+        BalancerKeys keys = new BalancerKeys();
+        revisions.forEach((text, revision) -> {
+            if (validator.isValid(text)) {
+                keys.update(text, revision);
+            }
+        });
+        return keys.members();
     }
 
     /** Returns the load balancers that have keys. */
@@ -111,6 +137,15 @@ public final class KeyIndex {
         private record Folder(String path, BalancerKey key, LoadBalancerId id) {}
 
         private @Nullable Folder last;
+
+        boolean isValid(String text) {
+            try {
+                var unused = balancerOf(text);
+                return true;
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
 
         LoadBalancerId balancerOf(String text) {
             int nameStart = text.lastIndexOf('/') + 1;

@@ -22,6 +22,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class LoadBalancerReconciler {
     private static final Optional<Duration> CONTINUE = Optional.of(Duration.ZERO);
     private static final Optional<Duration> DONE = Optional.empty();
 
+    private static final Optional<Duration> AWAIT_WATCH = Optional.of(Duration.ofSeconds(1));
     private static final Duration FIRST_SWITCH_POLL = Duration.ofMillis(250);
     private static final Duration LONGEST_SWITCH_POLL = Duration.ofSeconds(5);
 
@@ -175,6 +177,9 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> updateRecords(RecordSetUpdate update) {
+            if (!withoutKeys(update.remove()).containsAll(update.remove())) {
+                return AWAIT_WATCH;
+            }
             own(update.add());
             if (!update.add().isEmpty()) {
                 state.changeStarted();
@@ -226,8 +231,16 @@ public final class LoadBalancerReconciler {
                 state.released("its record was deleted from etcd");
                 return DONE;
             }
-            Map<Member, RollcallException> refused = remove(plan.deregister());
-            recordChange(Set.of(), Sets.difference(plan.deregister(), refused.keySet()));
+            Set<Member> leaving = withoutKeys(plan.deregister());
+            if (leaving.isEmpty()) {
+                return AWAIT_WATCH;
+            }
+            Map<Member, RollcallException> refused = remove(leaving);
+            Set<Member> removed = Sets.difference(leaving, refused.keySet());
+            recordChange(Set.of(), removed);
+            if (planner.rules().policy() == ChangeRules.Policy.OWNED) {
+                var unused = disown(Sets.difference(before.owned(), removed));
+            }
             if (!refused.isEmpty()) {
                 throw refused.values().iterator().next();
             }
@@ -292,6 +305,16 @@ public final class LoadBalancerReconciler {
                 store.saveOwned(id, owned);
                 state.recorded(owned);
             }
+        }
+
+        /** Returns the members that have no key in etcd now. The watch can be behind, for example after a partition. */
+        private Set<Member> withoutKeys(Set<Member> members) {
+            if (members.isEmpty()) {
+                return members;
+            }
+            Map<String, Long> current = new HashMap<>();
+            keys.prefixesOf(id).forEach(prefix -> current.putAll(store.readKeys(prefix)));
+            return Set.copyOf(Sets.difference(members, actual.complete(KeyIndex.membersIn(current).members())));
         }
 
         /** Returns the members that AWS refuses to deregister. */

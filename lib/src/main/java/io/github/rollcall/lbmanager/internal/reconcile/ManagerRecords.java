@@ -6,6 +6,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.internal.observe.DnsChangeLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +22,9 @@ public interface ManagerRecords {
 
     /** Deletes the record of a load balancer. */
     void removeManaged(LoadBalancerId balancer);
+
+    /** Reads the revisions of the keys that begin with a prefix. The prefix and the keys are relative to the configuration path. */
+    Map<String, Long> readKeys(String prefix);
 
     /** Deletes those of the keys that have not been written again. */
     void deleteUnchanged(Collection<DesiredMembers.Key> keys);
