@@ -137,7 +137,8 @@ final class ManagerStateStore implements ManagerRecords {
     @Override
     public Map<String, Long> readKeys(String prefix) {
         Map<String, Long> revisions = new HashMap<>();
-        etcd.all(configPath + "/" + prefix).forEach(entry -> revisions.put(entry.key().substring(configPath.length() + 1), entry.modRevision()));
+        etcd.all(configPath + "/" + prefix)
+                .forEach(entry -> revisions.put(entry.key().substring(configPath.length() + 1), entry.modRevision()));
         return revisions;
     }
 

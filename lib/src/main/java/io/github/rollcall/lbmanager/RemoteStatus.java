@@ -70,7 +70,10 @@ public final class RemoteStatus {
         }
         Log log = Log.of("lbmanager");
         if (status.role().startsWith(ManagerStatus.STANDBY)) {
-            log.warn("this replica is on standby and knows only the keys; query the leader for members and health", "role", status.role());
+            log.warn(
+                    "this replica is on standby and knows only the keys; query the leader for members and health",
+                    "role",
+                    status.role());
         }
         for (Status.Notice notice : status.notices()) {
             log.warn(notice.text() + (notice.wayOut().isEmpty() ? "" : "; " + notice.wayOut()));

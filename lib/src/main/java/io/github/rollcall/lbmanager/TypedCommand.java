@@ -19,7 +19,8 @@ final class TypedCommand {
     private static final Set<String> WRAPPERS = Set.of("sudo", "doas", "su", "runuser", "timeout", "time");
 
     private static final Set<String> SHELLS = Set.of("sh", "ash", "dash", "bash", "ksh", "zsh", "fish");
-    private static final Set<String> SHELL_OPTIONS_WITH_VALUE = Set.of("--rcfile", "--init-file", "-o", "+o", "-O", "+O");
+    private static final Set<String> SHELL_OPTIONS_WITH_VALUE =
+            Set.of("--rcfile", "--init-file", "-o", "+o", "-O", "+O");
 
     private TypedCommand() {}
 
@@ -39,7 +40,8 @@ final class TypedCommand {
     /** The result is empty on a system without Linux's {@code /proc}. */
     private static Optional<Boolean> leadsForeground(ProcessHandle process) {
         return read(process, "stat").map(stat -> {
-            // The fields after the name are the state, the parent, the group, the session, the terminal and its foreground group.
+            // The fields after the name are the state, the parent, the group, the session, the terminal and its
+            // foreground group.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             String pid = String.valueOf(process.pid());
             return fields[2].equals(pid) && fields[5].equals(pid);
@@ -55,7 +57,9 @@ final class TypedCommand {
             if (word.matches("-[a-z]*[cis][a-z]*")) {
                 return false;
             }
-            if (!word.startsWith("-") && !word.startsWith("+") && !SHELL_OPTIONS_WITH_VALUE.contains(command.get(i - 1))) {
+            if (!word.startsWith("-")
+                    && !word.startsWith("+")
+                    && !SHELL_OPTIONS_WITH_VALUE.contains(command.get(i - 1))) {
                 return true;
             }
         }

@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.StandInAutoScaling;
@@ -111,6 +112,77 @@ class AnnounceLifecycleTest extends LbManagerFixture {
 
         await().until(() -> group.completions().size() == 1);
         assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void anErrorIsNotTakenForADrain() {
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        group.terminationHook("drain").launch().terminate();
+        aws.error("DescribeInstanceHealth", AwsProxy.ALWAYS, 403, "ExpiredToken", "The security token is expired");
+
+        InProcess.Run run = start(announce("--termination-hook", "drain")).says("ExpiredToken");
+        aws.heal();
+        aws.with(group);
+        run.says("state=\"in service\"");
+
+        assertThat(group.completions()).isEmpty();
+        moto.elb.deregisterInstancesFromLoadBalancer(
+                r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        await().until(() -> group.completions().size() == 1);
+        assertThat(run.err()).contains(": drained");
+    }
+
+    @Test
+    void aRoute53DrainWaitsForInSync() {
+        String name = "route53/us-east-1/" + moto.zone("example.com") + "/www.example.com";
+        group.terminationHook("drain").launch();
+        aws.with(group).answer("GetChange", AwsProxy.ALWAYS, Route53LimitsTest.PENDING);
+        manager();
+        InProcess.Run run = start(lbmanager("announce", name + "/multiple", "--termination-hook", "drain")
+                .on(metadata));
+        await().until(() ->
+                !etcd.all("/rollcall/lbmanager/lbManager/dns-change/").isEmpty());
+
+        group.terminate();
+
+        await().until(() -> aws.calls("GetChange") >= 2
+                && etcd.all("/rollcall/lbmanager/lbManager/managed/").isEmpty());
+        assertThat(group.completions()).isEmpty();
+        assertThat(etcd.all("/rollcall/lbmanager/lbManager/dns-removal/")).hasSize(1);
+        aws.heal();
+        aws.with(group);
+        await().until(() -> group.completions().size() == 1);
+        assertThat(run.err()).contains(": drained").doesNotContain("could not confirm");
+    }
+
+    @Test
+    void anUnusedMemberIsReadyButDoesNotCompleteTheLaunchHook() {
+        group.launchHook("ready").launch();
+        String unused =
+                "Instance is in the EC2 Availability Zone for which LoadBalancer is not configured to route traffic to.";
+        aws.answer(
+                "DescribeInstanceHealth", AwsProxy.ALWAYS, AwsProxy.instanceHealth(id, "OutOfService", "ELB", unused));
+
+        InProcess.Run run = start(announce("--launch-hook", "ready", "--wait")).says(": ready");
+        int calls = aws.calls("DescribeInstanceHealth");
+        await().until(() -> aws.calls("DescribeInstanceHealth") >= calls + 2);
+
+        assertThat(group.completions()).isEmpty();
+        assertThat(run.err()).contains("receives no traffic");
+    }
+
+    @Test
+    void aNoticeDuringAStopStillWaitsForTheDrain() {
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        group.terminationHook("drain").launch();
+        InProcess.Run run =
+                start(announce("--termination-hook", "drain", "--linger", "8s")).says(": ready");
+
+        run.signal("TERM").says("lingering");
+        group.terminate();
+
+        await().until(() -> !run.isAlive() || run.count("state=\"in service\"") > 0);
+        assertThat(group.completions()).isEmpty();
     }
 
     @Test

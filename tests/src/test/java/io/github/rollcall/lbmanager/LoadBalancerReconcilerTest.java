@@ -22,6 +22,7 @@ import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.membership.internal.observe.MemberWait;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -47,6 +48,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
@@ -172,7 +175,10 @@ class LoadBalancerReconcilerTest {
 
     private void delete(String... ids) {
         for (String id : ids) {
-            etcd.transaction().delete(path + "/" + web + "/multiple/" + id).delete(path + "/" + web + "/single/" + id).commit();
+            etcd.transaction()
+                    .delete(path + "/" + web + "/multiple/" + id)
+                    .delete(path + "/" + web + "/single/" + id)
+                    .commit();
             keys.apply(Map.of(path + "/" + web + "/multiple/" + id, 0L, path + "/" + web + "/single/" + id, 0L));
         }
     }
@@ -666,6 +672,7 @@ class LoadBalancerReconcilerTest {
         wake(loop);
 
         assertThat(aws.now()).isEmpty();
+        time.pass(MemberWait.LISTING_DELAY);
         assertThat(store.managed()).isEmpty();
     }
 
@@ -684,6 +691,7 @@ class LoadBalancerReconcilerTest {
         time.runAll();
 
         assertThat(aws.now()).isEmpty();
+        time.pass(MemberWait.LISTING_DELAY);
         assertThat(store.managed()).isEmpty();
     }
 
@@ -707,7 +715,6 @@ class LoadBalancerReconcilerTest {
         aws.shown = () -> old;
         delete("i-1");
         wake(loop);
-        assertThat(store.managed()).isEmpty();
 
         loop.resync();
         time.runAll();
@@ -715,8 +722,11 @@ class LoadBalancerReconcilerTest {
         wake(loop);
         assertThat(aws.now()).isEqualTo("i-1");
 
+        aws.shown = () -> aws.members;
         delete("i-1");
         wake(loop);
+        time.pass(MemberWait.LISTING_DELAY);
+        assertThat(store.managed()).isEmpty();
         time.pass(Duration.ofSeconds(9));
         loop.forgetReleased();
         assertThat(loop.snapshots()).hasSize(1);
@@ -737,6 +747,39 @@ class LoadBalancerReconcilerTest {
         wake(loop);
 
         assertThat(aws.now()).isEqualTo("i-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SYNC", "OWNED"})
+    void aNewLeaderRemovesAMemberThatAwsListsLate(ChangeRules.Policy chosen) {
+        policy = chosen;
+        ReconcileLoop previous = loop("i-1");
+        previous.pause();
+        aws.shown = Set::of;
+        delete("i-1");
+
+        ReconcileLoop next = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        next.resume(store.managed());
+        time.pass(Duration.ofSeconds(4));
+        assertThat(next.whenSettled()).as("--once waits too").isNotDone();
+        aws.shown = () -> aws.members;
+        time.pass(MemberWait.LISTING_DELAY);
+
+        assertThat(aws.now()).isEmpty();
+        assertThat(store.managed()).isEmpty();
+        assertThat(next.whenSettled()).isDone();
+    }
+
+    @Test
+    void aKeyThatTheWatchHasNotReportedProtectsItsMember() {
+        put("multiple", "i-1", "i-2", "i-3");
+        reconcile();
+        delete("i-1", "i-2");
+        server.put(path + "/" + web + "/multiple/i-1", "");
+
+        assertThat(reconcile()).isPresent();
+
+        assertThat(aws.now()).isEqualTo("i-1 i-3");
     }
 
     @Test

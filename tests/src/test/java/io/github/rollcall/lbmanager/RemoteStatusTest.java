@@ -59,7 +59,8 @@ class RemoteStatusTest extends LbManagerFixture {
         manager("--ha").says("leader: leads");
         manager("--ha", "--http", http);
 
-        await().untilAsserted(() -> assertThat(from("http://" + http).err()).contains("is on standby", "stands by for "));
+        await().untilAsserted(
+                        () -> assertThat(from("http://" + http).err()).contains("is on standby", "stands by for "));
     }
 
     @Test

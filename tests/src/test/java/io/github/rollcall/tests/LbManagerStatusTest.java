@@ -54,7 +54,8 @@ class LbManagerStatusTest extends LbManagerScene {
         Run json = lbmanager("status", "--json").run();
 
         assertThat(run.exit()).isEqualTo(78);
-        String why = "elb/us-east-1/no-such does not exist in AWS; check the region and the name or zone ID in its keys";
+        String why =
+                "elb/us-east-1/no-such does not exist in AWS; check the region and the name or zone ID in its keys";
         assertThat(table(run))
                 .containsExactlyInAnyOrder(
                         "elb/us-east-1/no-such multiple - - - " + why,

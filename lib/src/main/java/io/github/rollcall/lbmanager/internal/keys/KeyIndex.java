@@ -85,7 +85,8 @@ public final class KeyIndex {
 
     /** Returns the prefixes of a load balancer's keys, relative to the configuration path. */
     public synchronized List<String> prefixesOf(LoadBalancerId balancer) {
-        return Stream.concat(Stream.of(balancer + "/"), otherPrefixes.getOrDefault(balancer, Set.of()).stream()).toList();
+        return Stream.concat(Stream.of(balancer + "/"), otherPrefixes.getOrDefault(balancer, Set.of()).stream())
+                .toList();
     }
 
     /** Returns the members that these keys of one load balancer ask for. Malformed keys are skipped. */

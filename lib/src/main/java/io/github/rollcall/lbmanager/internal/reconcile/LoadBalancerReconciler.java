@@ -252,9 +252,12 @@ public final class LoadBalancerReconciler {
         public Optional<Duration> settle(ChangePlan plan) {
             state.planned(plan);
             // Deleting a record cannot be corrected later, so it needs proof that the members are gone.
-            boolean deletesRecord = (desired.members().isEmpty() && plan.heldBack().isEmpty()) || planner.ownsAbsentMembers(before, actual);
-            Optional<Duration> untilReliable = deletesRecord && before.reliability() != LoadBalancerSnapshot.Reliability.RELIABLE
-                    && before.refusals().reasons().isEmpty()
+            boolean deletesRecord =
+                    (desired.members().isEmpty() && plan.heldBack().isEmpty())
+                            || planner.ownsAbsentMembers(before, actual);
+            Optional<Duration> untilReliable = deletesRecord
+                            && before.reliability() != LoadBalancerSnapshot.Reliability.RELIABLE
+                            && before.refusals().reasons().isEmpty()
                     ? Optional.of(state.awaitReliableRead())
                     : Optional.empty();
             state.settled(desired);
@@ -314,7 +317,8 @@ public final class LoadBalancerReconciler {
             }
             Map<String, Long> current = new HashMap<>();
             keys.prefixesOf(id).forEach(prefix -> current.putAll(store.readKeys(prefix)));
-            return Set.copyOf(Sets.difference(members, actual.complete(KeyIndex.membersIn(current).members())));
+            return Set.copyOf(Sets.difference(
+                    members, actual.complete(KeyIndex.membersIn(current).members())));
         }
 
         /** Returns the members that AWS refuses to deregister. */

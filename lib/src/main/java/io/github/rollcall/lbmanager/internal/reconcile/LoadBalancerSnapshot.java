@@ -23,7 +23,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record LoadBalancerSnapshot(
         LoadBalancerId id,
-        Observation observation, Reliability reliability, Management management,
+        Observation observation,
+        Reliability reliability,
+        Management management,
         Set<Member> owned,
         ChangePlan plan,
         Refusals refusals,
@@ -61,7 +63,9 @@ public record LoadBalancerSnapshot(
     public static LoadBalancerSnapshot of(LoadBalancerId id, Observation observation) {
         return new LoadBalancerSnapshot(
                 id,
-                observation, Reliability.RELIABLE, Management.UNMANAGED,
+                observation,
+                Reliability.RELIABLE,
+                Management.UNMANAGED,
                 Set.of(),
                 NO_PLAN,
                 Refusals.NONE,

@@ -87,7 +87,10 @@ public final class LoadBalancerState {
 
     public synchronized LoadBalancerSnapshot snapshot() {
         return new LoadBalancerSnapshot(
-                id, observation, reliability(), management,
+                id,
+                observation,
+                reliability(),
+                management,
                 owned,
                 plan,
                 refusals,
@@ -278,7 +281,9 @@ public final class LoadBalancerState {
         retryAt = Optional.empty();
         if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {
             lastSuccess = clock.instant();
-            if (progress == Progress.CURRENT && !awaitsReliableRead && !desired.members().isEmpty()
+            if (progress == Progress.CURRENT
+                    && !awaitsReliableRead
+                    && !desired.members().isEmpty()
                     && desired.stale().isEmpty()) {
                 progress = Progress.IN_SYNC;
             }

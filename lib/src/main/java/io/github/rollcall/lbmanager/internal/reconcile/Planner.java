@@ -54,7 +54,8 @@ public final class Planner {
         if (!state.isManaged()) {
             return new Step.Adopt();
         }
-        if (ownsAbsentMembers(state, situation.actual()) && state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
+        if (ownsAbsentMembers(state, situation.actual())
+                && state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
             return new Step.Disown(Set.copyOf(Sets.intersection(state.owned(), actual)));
         }
         if (ttlToSet(situation.actual(), situation.desired()).isPresent()) {

@@ -100,7 +100,9 @@ public final class V2Client {
     public boolean awaitChange(long index, Duration limit) {
         try {
             // etcd sends the headers at once, and the body when a key has changed.
-            HttpReply reply = request("recursive=true&wait=true&waitIndex=" + (index + 1)).readTimeout(limit).send();
+            HttpReply reply = request("recursive=true&wait=true&waitIndex=" + (index + 1))
+                    .readTimeout(limit)
+                    .send();
             return reply.status() == 200 && reply.bytes().length > 0;
         } catch (SocketTimeoutException e) {
             return true;
@@ -115,7 +117,8 @@ public final class V2Client {
         HttpCall call = HttpCall.get(url, timeout)
                 .sizeLimit(LARGEST_RESPONSE)
                 .tls(https -> https.setSSLSocketFactory(
-                        PemFiles.sslContext(options.trust(), options.certificate(), options.key()).getSocketFactory()));
+                        PemFiles.sslContext(options.trust(), options.certificate(), options.key())
+                                .getSocketFactory()));
         if (login != null) {
             String credentials = login.getUserName() + ":" + new String(login.getPassword());
             call.header(
