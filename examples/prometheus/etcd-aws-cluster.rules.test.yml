@@ -78,3 +78,37 @@ tests:
             exp_annotations:
               summary: "The etcd upkeep task prune keeps failing"
               runbook: "The status page of etcd-watch shows the last error."
+  - name: quorum, zones and certificates
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_failures_tolerated{job="rollcall",instance="a"}', values: '1x20 0x50'}
+      - {series: 'rollcall_etcd_failures_tolerated{job="rollcall",instance="b"}', values: '0x71'}
+      - {series: 'rollcall_etcd_failures_tolerated{job="rollcall",instance="c"}', values: '-2x71'}
+      - {series: 'rollcall_etcd_zone_holds_quorum{job="rollcall",instance="a"}', values: '0x5 1x65'}
+      - {series: 'rollcall_etcd_certificate_expiry_timestamp_seconds{job="rollcall",instance="a",certificate="peer-port"}', values: '2593200x70'}
+      - {series: 'rollcall_etcd_certificate_expiry_timestamp_seconds{job="rollcall",instance="a",certificate="cacert"}', values: '9000000x70'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: RollcallEtcdQuorumAtRisk, exp_alerts: []}
+      - {eval_time: 62m, alertname: RollcallEtcdZoneHoldsQuorum, exp_alerts: []}
+      - {eval_time: 20m, alertname: RollcallEtcdCertificateExpiresSoon, exp_alerts: []}
+      - eval_time: 40m
+        alertname: RollcallEtcdQuorumAtRisk
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rollcall}
+            exp_annotations:
+              summary: "One more failure would lose etcd's quorum"
+              runbook: "The status page of etcd-watch shows which member is not serving. Repair or replace it, and run at least three members."
+      - eval_time: 68m
+        alertname: RollcallEtcdZoneHoldsQuorum
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rollcall}
+            exp_annotations:
+              summary: "An outage of one Availability Zone would lose etcd's quorum"
+              runbook: "Give the Auto Scaling group subnets in three zones. The status page of etcd-watch names the zone."
+      - eval_time: 40m
+        alertname: RollcallEtcdCertificateExpiresSoon
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rollcall, instance: a, certificate: peer-port}
+            exp_annotations:
+              summary: "The etcd certificate peer-port on a expires within 30 days"
+              runbook: "Renew it on every node. The status page of etcd-watch names its file or port."

@@ -41,3 +41,26 @@ groups:
         annotations:
           summary: "The etcd upkeep task {{ $labels.task }} keeps failing"
           runbook: "The status page of etcd-watch shows the last error."
+      - alert: RollcallEtcdQuorumAtRisk
+        # The node with the best view counts. The delay covers the replacement of an instance.
+        expr: max by (job) (rollcall_etcd_failures_tolerated >= 0) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failure would lose etcd's quorum"
+          runbook: "The status page of etcd-watch shows which member is not serving. Repair or replace it, and run at least three members."
+      - alert: RollcallEtcdZoneHoldsQuorum
+        expr: max by (job) (rollcall_etcd_zone_holds_quorum == 1)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "An outage of one Availability Zone would lose etcd's quorum"
+          runbook: "Give the Auto Scaling group subnets in three zones. The status page of etcd-watch names the zone."
+      - alert: RollcallEtcdCertificateExpiresSoon
+        # Shorten the 30 days if your certificates are renewed automatically and are valid for less.
+        expr: rollcall_etcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The etcd certificate {{ $labels.certificate }} on {{ $labels.instance }} expires within 30 days"
+          runbook: "Renew it on every node. The status page of etcd-watch names its file or port."

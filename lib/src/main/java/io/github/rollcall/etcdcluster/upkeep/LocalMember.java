@@ -7,6 +7,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey.Roster;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.time.Duration;
@@ -54,6 +55,7 @@ final class LocalMember implements AutoCloseable {
     private final EtcdMaintenance maintenance;
     private final EtcdConnection connection;
     private volatile Health health = new Down("it has not been checked yet");
+    private volatile Roster roster = Roster.NONE;
 
     LocalMember(EtcdOptions etcd, URI url, InstanceIdentity me) {
         this.url = url;
@@ -69,6 +71,11 @@ final class LocalMember implements AutoCloseable {
     /** Returns the result of the last check. */
     Health health() {
         return health;
+    }
+
+    /** Returns the members as the local member listed them last, with or without a quorum. */
+    Roster roster() {
+        return roster;
     }
 
     /** Checks the member now. */
@@ -92,6 +99,7 @@ final class LocalMember implements AutoCloseable {
                 return new Down(
                         "the etcd at " + url + " is listed under neither the ID nor the address of this instance");
             }
+            roster = new Roster(membership.members(), report.memberId());
             maintenance.confirmedRevision();
             // Listing alarms appends to etcd's log, so it is done only when the status response mentions one.
             return new Serving(report, membership.members(), report.hasErrors() ? maintenance.alarms() : Set.of());

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,6 +39,11 @@ public final class WatchOptions extends OptionGroup {
 
     long defragThresholdBytes() {
         return defragThreshold * MIB;
+    }
+
+    /** Returns the environment variables, which etcd is expected to share. */
+    Map<String, String> variables() {
+        return environment();
     }
 
     void check() {

@@ -1,10 +1,11 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.SurveyReport;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Metrics;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class WatchReport implements Monitored {
     private final LocalMember local;
+    private final SurveyReport survey;
     private final Coordination coordination;
     private final Optional<BackupSchedule> schedule;
     private final Defragmenter defragmenter;
@@ -33,6 +35,7 @@ final class WatchReport implements Monitored {
 
     WatchReport(
             LocalMember local,
+            ClusterSurvey survey,
             Coordination coordination,
             Optional<BackupSchedule> schedule,
             Defragmenter defragmenter,
@@ -41,6 +44,7 @@ final class WatchReport implements Monitored {
             ChangeHistory history,
             AwsClients aws) {
         this.local = local;
+        this.survey = new SurveyReport(survey);
         this.coordination = coordination;
         this.schedule = schedule;
         this.defragmenter = defragmenter;
@@ -71,8 +75,9 @@ final class WatchReport implements Monitored {
                             "Correct the cause, then run etcdctl alarm disarm.")));
             subjects.add(cluster(serving));
         } else {
-            subjects.add(subject("cluster", Level.WARNING, health.describe(), List.of()));
+            subjects.add(subject("cluster", Level.WARNING, health.describe(), survey.members()));
         }
+        notices.addAll(survey.notices());
         for (Task task : tasks) {
             task.failure()
                     .ifPresent(failure -> notices.add(new Notice(
@@ -126,6 +131,7 @@ final class WatchReport implements Monitored {
                 new Metrics.Each<>("task", () -> tasks, Task::name),
                 task -> task.failure().isPresent() ? 1 : 0);
         schedule.ifPresent(backups -> addBackups(metrics, backups));
+        survey.addTo(metrics);
         lifecycle.addTo(metrics);
         metrics.awsCalls(aws.calls());
     }
@@ -152,7 +158,7 @@ final class WatchReport implements Monitored {
                 () -> local.health() instanceof Serving serving ? value.applyAsDouble(serving) : Double.NaN);
     }
 
-    private static Status.Subject cluster(Serving serving) {
+    private Status.Subject cluster(Serving serving) {
         String summary = "cluster %s at revision %s; local member: etcd %s, database %s, %s in use"
                 .formatted(
                         Long.toHexString(serving.report().clusterId()),
@@ -160,26 +166,9 @@ final class WatchReport implements Monitored {
                         serving.report().version(),
                         Sizes.format(serving.report().size()),
                         Sizes.format(serving.report().sizeInUse()));
-        List<Status.Member> members = serving.members().stream()
-                .map(member -> new Status.Member(
-                        member.label(),
-                        true,
-                        true,
-                        member.hasStarted() ? Level.OK : Level.WARNING,
-                        role(member, serving),
-                        ""))
-                .toList();
-        return subject("cluster", serving.alarms().isEmpty() ? Level.OK : Level.ERROR, summary, members);
-    }
-
-    private static String role(EtcdMember member, Serving serving) {
-        if (!member.hasStarted()) {
-            return "not started";
-        }
-        if (member.learner()) {
-            return "learner";
-        }
-        return member.id() == serving.report().leaderId() ? "leader" : "voting member";
+        List<Status.Member> members = survey.members();
+        Level level = members.stream().allMatch(member -> member.level() == Level.OK) ? Level.OK : Level.WARNING;
+        return subject("cluster", serving.alarms().isEmpty() ? level : Level.ERROR, summary, members);
     }
 
     private static Status.Subject backups(BackupSchedule schedule) {

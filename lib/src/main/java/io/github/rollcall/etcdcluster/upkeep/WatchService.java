@@ -8,7 +8,11 @@ import io.github.rollcall.etcdcluster.MemberUpkeep;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.Certificates;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey.Roster;
 import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.ExitCode;
@@ -70,6 +74,8 @@ public final class WatchService {
                 LocalMember local = new LocalMember(cluster.etcd(), members.localClientUrl(), me);
                 EtcdConnection etcd = cluster.etcd().connect(List.of(local.url()), LocalMember.TIMEOUT);
                 Coordination coordination = new Coordination(etcd, local, me.id(), threads);
+                ClusterSurvey survey = new ClusterSurvey(
+                        () -> roster(local), new Certificates(cluster.etcd(), options.variables()), aws);
                 lifecycle) {
             ChangeHistory history = new ChangeHistory();
             Optional<BackupSchedule> schedule = backups.map(
@@ -80,8 +86,8 @@ public final class WatchService {
             MembershipLoop membership = new MembershipLoop(care, local, coordination, lifecycle, options.leaveTimeout);
             HealthLoop health = new HealthLoop(local, coordination, membership, monitoring);
 
-            monitoring.start(
-                    new WatchReport(local, coordination, schedule, defragmenter, care, lifecycle, history, aws));
+            monitoring.start(new WatchReport(
+                    local, survey, coordination, schedule, defragmenter, care, lifecycle, history, aws));
             log.info(
                     "started",
                     "member",
@@ -90,6 +96,8 @@ public final class WatchService {
                     backups.map(b -> b.store().url()).orElse("disabled"));
             lifecycle.start(shutdown, presence -> {});
             repeat("health", health::step);
+            repeat("members", survey::checkMembers);
+            repeat("surroundings", survey::checkSurroundings);
             repeat("membership", membership::step);
             schedule.ifPresent(backup -> repeat("backup", backup::step));
             if (!options.noDefrag) {
@@ -112,6 +120,12 @@ public final class WatchService {
             log.info(health.describe());
             backups.ifPresent(service -> service.dryRun(List.of(local.url())));
         }
+    }
+
+    /** The last list of a member that has left the cluster is out of date. */
+    private Roster roster(LocalMember local) {
+        boolean isLeaving = lifecycle.presence() instanceof Presence.Absent notice && notice.isPermanent();
+        return isLeaving && local.health() instanceof LocalMember.Down ? Roster.NONE : local.roster();
     }
 
     private void repeat(String name, Supplier<Duration> step) {
