@@ -21,6 +21,7 @@ import io.github.rollcall.etcdcluster.ClusterOptions;
 import io.github.rollcall.etcdcluster.EtcdClusterService;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.EtcdEnvironment;
+import io.github.rollcall.etcdcluster.RestoreDrill;
 import io.github.rollcall.etcdcluster.ScalingGroupReader;
 import io.github.rollcall.etcdcluster.backup.BackupCommands;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
@@ -93,11 +94,17 @@ class EtcdAwsCluster extends Tool {
         @Option(names = "--list-backups", description = "List the backups in --backup-url, newest first.")
         private boolean listBackups;
 
+        @Option(
+                names = "--verify-backup",
+                paramLabel = "latest|KEY",
+                description = "Restore a backup into a temporary etcd, and print its revision and number of keys.")
+        private String verifyBackup;
+
         @Option(names = "--watch", description = "Run beside etcd: back up, remove dead members and defragment.")
         private boolean watch;
     }
 
-    @Option(names = "--json", description = "With --list-backups, print JSON instead of a table.")
+    @Option(names = "--json", description = "With --list-backups or --verify-backup, print JSON instead of a table.")
     private boolean json;
 
     @Option(names = "--dry-run", description = "Log what would be done, without changing anything or waiting.")
@@ -147,7 +154,9 @@ class EtcdAwsCluster extends Tool {
     @Override
     public Integer call() {
         check(!mode.client || cluster.group() != null, "--client requires --asg");
-        check(!json || mode.listBackups, "--json requires --list-backups");
+        check(
+                !json || mode.listBackups || mode.verifyBackup != null,
+                "--json requires --list-backups or --verify-backup");
         for (String mixin : List.of("watch", "leave", "hooks", "monitoring")) {
             for (var option : spec.mixins().get(mixin).options()) {
                 boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption(option.longestName());
@@ -159,6 +168,10 @@ class EtcdAwsCluster extends Tool {
         if (mode.backup || mode.listBackups) {
             check(store.isPresent(), (mode.backup ? "--backup" : "--list-backups") + " requires --backup-url");
             return useBackups(backups.service(store.get(), etcd), clients);
+        }
+        if (mode.verifyBackup != null) {
+            check(store.isPresent(), "--verify-backup requires --backup-url");
+            return verify(backups.service(store.get(), etcd));
         }
         boolean isProxy = cluster.isProxy() && !mode.leave && !mode.promote && !mode.watch;
         InstanceIdentity me = mode.client || isProxy ? null : identity.instance();
@@ -194,6 +207,17 @@ class EtcdAwsCluster extends Tool {
             service.dryRun(source.members());
         } else {
             commands.backUp(source::members);
+        }
+        return ExitCode.OK;
+    }
+
+    private int verify(BackupService service) {
+        RestoreDrill drill = new RestoreDrill(service, backups.temporaryDirectory(), cluster, wait, stopOnSignals());
+        if (dryRun) {
+            drill.dryRun(mode.verifyBackup);
+        } else {
+            RestoreDrill.Result result = drill.verify(mode.verifyBackup);
+            System.out.print(json ? result.json() : result.table());
         }
         return ExitCode.OK;
     }

@@ -1,28 +1,21 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.OutageLog;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Implements {@code --backup} and {@code --list-backups}, which print their results on standard output. */
 @NullMarked
 public final class BackupCommands {
-    private static final RetryPolicies RETRY = new RetryPolicies(Duration.ofSeconds(1), Duration.ofSeconds(10));
-
     private final BackupService service;
-    private final Duration patience;
-    private final Shutdown shutdown;
+    private final Attempts attempts;
     private final Log log = Log.of("backup");
 
     /**
@@ -34,8 +27,7 @@ public final class BackupCommands {
      */
     public BackupCommands(BackupService service, Duration patience, Shutdown shutdown) {
         this.service = service;
-        this.patience = patience;
-        this.shutdown = shutdown;
+        this.attempts = new Attempts(patience, shutdown);
     }
 
     /**
@@ -44,10 +36,10 @@ public final class BackupCommands {
      * @param members finds the client URLs of the members to try, once per attempt
      */
     public void backUp(Supplier<List<URI>> members) {
-        Backup backup = stoppable(() -> retried(() -> service.take(members.get())));
+        Backup backup = attempts.retried(() -> service.take(members.get()));
         print(backup.key() + "\n");
         try {
-            stoppable(() -> {
+            attempts.once(() -> {
                 service.prune(backup);
                 return backup;
             });
@@ -67,30 +59,7 @@ public final class BackupCommands {
     }
 
     private List<Backup> list() {
-        return stoppable(() -> retried(service.store()::list));
-    }
-
-    private <T> T retried(Supplier<T> attempt) {
-        long start = shutdown.nanoTime();
-        return RETRY.retry(
-                failure -> failure.isTransient()
-                        && Duration.ofNanos(shutdown.nanoTime() - start).compareTo(patience) < 0,
-                shutdown::sleepUnlessStopped,
-                new OutageLog(log),
-                attempt);
-    }
-
-    /** Runs the work on another thread, because a request to S3 cannot be interrupted. */
-    private <T> T stoppable(Supplier<T> work) {
-        CompletableFuture<T> result = CompletableFuture.supplyAsync(
-                work, task -> new DaemonThreads("backup").newThread(task).start());
-        shutdown.onRequest(() -> result.completeExceptionally(
-                new RollcallException(ExitCode.TEMPORARY, "stopped by " + shutdown.await() + " before completion")));
-        try {
-            return result.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
-        }
+        return attempts.retried(service.store()::list);
     }
 
     private static void print(String text) {

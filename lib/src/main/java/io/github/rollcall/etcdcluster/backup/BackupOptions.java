@@ -33,7 +33,7 @@ public final class BackupOptions extends OptionGroup {
     @Option(
             names = "--backup-temp-dir",
             paramLabel = "DIR",
-            description = "Holds the snapshot until it is uploaded (default: TMPDIR, else /var/tmp).")
+            description = "Holds a snapshot while it is uploaded or verified (default: TMPDIR, else /var/tmp).")
     private @Nullable Path tempDir;
 
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the N newest backups (default: 8).")
@@ -90,9 +90,13 @@ public final class BackupOptions extends OptionGroup {
      * @return the service
      */
     public BackupService service(BackupStore store, EtcdOptions etcd) {
-        Path directory = tempDir != null ? tempDir : Path.of(variable("TMPDIR").orElse("/var/tmp"));
         Retention retention = new Retention(keepAll ? Integer.MAX_VALUE : keepLast, keepHourly, keepDaily, keepWeekly);
-        return new BackupService(new SnapshotTaker(etcd, directory), store, retention);
+        return new BackupService(new SnapshotTaker(etcd, temporaryDirectory()), store, retention);
+    }
+
+    /** Returns the value of {@code --backup-temp-dir}, or its default. */
+    public Path temporaryDirectory() {
+        return tempDir != null ? tempDir : Path.of(variable("TMPDIR").orElse("/var/tmp"));
     }
 
     private Optional<String> variable(String name) {

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
@@ -76,6 +77,11 @@ class CompatibleStoresTest {
                 .singleElement()
                 .asString()
                 .contains(newest);
+        Run drill = tool(store, bucket, "--verify-backup=latest", "--backup-temp-dir=" + folder)
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .run();
+        assertThat(drill.exit()).as("%s", drill).isZero();
+        assertThat(drill.out()).containsPattern(etcd.revision() + " +" + Tier.size(2, 40) + " +" + newest);
     }
 
     private InProcess tool(URI store, String bucket, String... arguments) {

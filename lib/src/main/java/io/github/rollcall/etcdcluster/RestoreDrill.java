@@ -1,0 +1,166 @@
+package io.github.rollcall.etcdcluster;
+
+import com.google.gson.JsonObject;
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupService;
+import io.github.rollcall.etcdcluster.backup.Sizes;
+import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
+import io.github.rollcall.etcdcluster.internal.drill.TemporaryEtcd;
+import io.github.rollcall.etcdcluster.internal.drill.Workspace;
+import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
+import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.TextTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Implements {@code --verify-backup}. It restores a backup in a temporary folder and starts a temporary etcd from it. It does not
+ * contact the cluster or read a member's data directory.
+ */
+@NullMarked
+public final class RestoreDrill {
+    /** The temporary etcd allocates two log files, and a member that shares the disk needs room for two more. */
+    private static final long RESERVE_BYTES = 256L << 20;
+
+    /**
+     * What etcd served from a backup.
+     *
+     * @param backup the backup
+     * @param revision the revision of the restored data
+     * @param keys the number of keys
+     */
+    public record Result(Backup backup, long revision, long keys) {
+        /** Returns the result as a table with one row. */
+        public String table() {
+            return new TextTable("REVISION", "KEYS", "KEY")
+                    .row(revision, keys, backup.key())
+                    .toString();
+        }
+
+        /** Returns the result as a JSON object on one line. */
+        public String json() {
+            JsonObject object = new JsonObject();
+            object.addProperty("revision", revision);
+            object.addProperty("keys", keys);
+            object.addProperty("key", backup.key());
+            return object + "\n";
+        }
+    }
+
+    private final BackupService backups;
+    private final Path folder;
+    private final ClusterOptions cluster;
+    private final Attempts attempts;
+    private final Log log = Log.of("verify");
+
+    /**
+     * Creates the drill.
+     *
+     * @param backups provides the store
+     * @param folder the parent of the temporary folder
+     * @param cluster provides {@code --asg} and the PATH
+     * @param patience how long temporary failures of the store are retried
+     * @param shutdown stops the drill
+     */
+    public RestoreDrill(
+            BackupService backups, Path folder, ClusterOptions cluster, Duration patience, Shutdown shutdown) {
+        this.backups = backups;
+        this.folder = folder;
+        this.cluster = cluster;
+        this.attempts = new Attempts(patience, shutdown);
+    }
+
+    /**
+     * Runs the drill.
+     *
+     * @param choice {@code latest} or the key of a backup
+     * @throws RollcallException with exit code 65 if the backup is damaged
+     */
+    public Result verify(String choice) {
+        InstalledEtcd installed = new InstalledEtcd(cluster.variables());
+        Backup backup = attempts.retried(() -> resolve(choice));
+        RestoreCommand command = commandFor(backup, installed);
+        log.info("verifying", "key", backup.key(), "bytes", backup.size(), "etcd", command.version());
+        try (Workspace workspace = new Workspace(folderFor(backup))) {
+            Path snapshot = attempts.retried(() -> {
+                Path file = workspace.file("snapshot.db");
+                backups.store().download(backup, file);
+                return file;
+            });
+            TemporaryEtcd etcd = new TemporaryEtcd(installed, command, workspace, attempts.shutdown());
+            return attempts.once(() -> serve(etcd, snapshot, backup));
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot use --backup-temp-dir", e);
+        }
+    }
+
+    /**
+     * Logs which backup would be verified, without downloading it.
+     *
+     * @param choice {@code latest} or the key of a backup
+     */
+    public void dryRun(String choice) {
+        log.info("would verify", "key", attempts.once(() -> resolve(choice)).key());
+    }
+
+    private Backup resolve(String choice) {
+        Optional<Backup> found = choice.equals("latest")
+                ? Backup.latest(backups.store().list())
+                : backups.store().find(choice);
+        return found.orElseThrow(() -> new RollcallException(
+                ExitCode.CONFIG,
+                "there is no backup '" + choice + "' in " + backups.store().url() + "; see --list-backups"));
+    }
+
+    private static RestoreCommand commandFor(Backup backup, InstalledEtcd installed) {
+        EtcdVersion own = installed
+                .version()
+                .orElseThrow(() ->
+                        new RollcallException(ExitCode.CONFIG, "--verify-backup needs etcd on the PATH; install it"));
+        Optional<EtcdVersion> writer = EtcdVersion.find(backup.etcdVersion());
+        if (writer.isPresent() && own.isBefore(writer.get().series())) {
+            throw new RollcallException(
+                    ExitCode.CONFIG,
+                    "backup %s was taken from etcd %s, but this host has %s; install etcd %s"
+                            .formatted(
+                                    backup.key(),
+                                    writer.get(),
+                                    own,
+                                    writer.get().seriesName()));
+        }
+        return RestoreCommand.find(installed);
+    }
+
+    private Path folderFor(Backup backup) throws IOException {
+        long needed = 2 * backup.size() + RESERVE_BYTES;
+        long free = Files.getFileStore(folder).getUsableSpace();
+        if (free < needed) {
+            throw new RollcallException(
+                    ExitCode.CONFIG,
+                    "%s has %s free, but --verify-backup needs %s; free some space or set --backup-temp-dir"
+                            .formatted(folder, Sizes.format(free), Sizes.format(needed)));
+        }
+        return folder;
+    }
+
+    private static Result serve(TemporaryEtcd etcd, Path snapshot, Backup backup) {
+        try {
+            TemporaryEtcd.Contents contents = etcd.serve(snapshot);
+            return new Result(backup, contents.revision(), contents.keys());
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot verify the backup " + backup.key(), e);
+        } catch (RollcallException e) {
+            String verdict = e.exit() == ExitCode.DATA ? " is damaged: " : " was not verified: ";
+            throw new RollcallException(e.exit(), "the backup " + backup.key() + verdict + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Tests {@code --verify-backup} with real etcd. */
+@Tag("servers")
+class RestoreDrillTest {
+    private final S3Client s3 = Moto.shared().client(S3Client.builder());
+    private final String bucket = Moto.name("drill");
+
+    @TempDir
+    private Path folder;
+
+    @TempDir
+    private Path programs;
+
+    @BeforeEach
+    void createBucket() {
+        s3.createBucket(request -> request.bucket(bucket));
+    }
+
+    @Test
+    void theRevisionAndTheKeysArePrintedWithAndWithoutAuthentication() {
+        String open;
+        long revision;
+        try (EtcdServer etcd = EtcdServer.start();
+                EtcdConnection client = etcd.connect()) {
+            for (String key : new String[] {"a", "a", "b", "deleted"}) {
+                etcd.put(key, "value");
+            }
+            client.deleteAll("deleted");
+            revision = etcd.revision();
+            open = tool("--backup", "--endpoints=" + etcd.url()).run().out().strip();
+            etcd.put("c", "value");
+            etcd.enableAuth("secret");
+            tool("--backup", "--endpoints=" + etcd.url())
+                    .env("ETCDCTL_USER", "root:secret")
+                    .run();
+        }
+
+        Run byKey = tool("--verify-backup", open, "--json").run();
+        Run latest = tool("--verify-backup", "latest").run();
+
+        assertThat(byKey.out())
+                .as("%s", byKey)
+                .isEqualTo("{\"revision\":" + revision + ",\"keys\":2,\"key\":\"" + open + "\"}\n");
+        assertThat(latest.out())
+                .as("%s", latest)
+                .matches("REVISION +KEYS +KEY\n" + (revision + 1) + " +3 +etcd/\\S+\n");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aDamagedDatabaseExitsWith65AndAMissingBackupWith78() {
+        assertThat(tool("--verify-backup", "latest").run().exit()).isEqualTo(78);
+        byte[] database = TestDatabase.of(7, 100);
+        Arrays.fill(database, 3 * 4096, 4 * 4096, (byte) 0);
+        String key = store(database);
+
+        Run run = tool("--verify-backup", key).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(65);
+        assertThat(run.err()).contains(key + " is damaged");
+        assertThat(run.out()).isEmpty();
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aCrashOfEtcdIsDamageButAFullDiskIsNot() throws IOException {
+        String key = store(TestDatabase.of(7, 100));
+
+        Run crash = tool("--verify-backup", key)
+                .env("PATH", pathWithEtcdThat("echo 'panic: bad lease'; exit 2"))
+                .run();
+        Run full = tool("--verify-backup", key)
+                .env("PATH", pathWithEtcdThat("echo 'no space left on device'; exit 1"))
+                .run();
+
+        assertThat(crash.exit()).as("%s", crash).isEqualTo(65);
+        assertThat(crash.err()).contains("etcd cannot start from it", "bad lease");
+        assertThat(full.exit()).as("%s", full).isEqualTo(75);
+        assertThat(full.err()).contains("was not verified");
+    }
+
+    @Test
+    void aKilledDrillLeavesNeitherEtcdNorData() throws IOException {
+        String key = store(TestDatabase.of(7, 100));
+        Path pid = programs.resolve("pid");
+        try (ToolRunner.Run run = ToolRunner.withoutJbang("EtcdAwsCluster")
+                .aws(Moto.shared().url())
+                .env("PATH", pathWithEtcdThat("echo $$ >" + pid + "; exec sleep 600"))
+                .args("--verify-backup", key, "--backup-url=s3://" + bucket + "/etcd", "--backup-temp-dir=" + folder)
+                .start()) {
+            await().until(() -> Files.exists(pid) && Files.size(pid) > 0);
+            long id = Long.parseLong(Files.readString(pid).strip());
+
+            run.handle().destroyForcibly();
+
+            await().untilAsserted(() -> assertThat(folder).isEmptyDirectory());
+            // A process that nobody has reaped yet has no command.
+            await().until(() ->
+                    ProcessHandle.of(id).flatMap(etcd -> etcd.info().command()).isEmpty());
+        }
+    }
+
+    private String pathWithEtcdThat(String action) throws IOException {
+        program("etcd", "[ \"$1\" != --version ] || exec echo 'etcd Version: 3.5.16'\n" + action);
+        program("etcdutl", "echo 'etcdutl version: 3.5.16'");
+        return programs + ":" + System.getenv("PATH");
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path file = Files.writeString(programs.resolve(name), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private String store(byte[] database) {
+        byte[] bytes = TestDatabase.withDigest(database);
+        String digest = HexFormat.of().formatHex(bytes, database.length, database.length + 8);
+        String key = "etcd/20260302T120000.000Z_abc_r7_v3.4.23_" + digest + ".db";
+        s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromBytes(bytes));
+        return key;
+    }
+
+    private InProcess tool(String... arguments) {
+        return InProcess.script("EtcdAwsCluster")
+                .aws(Moto.shared().url())
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .args("--backup-url=s3://" + bucket + "/etcd", "--backup-temp-dir=" + folder)
+                .args(arguments);
+    }
+}
