@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tool.Tool;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -62,6 +63,29 @@ class LibraryApiTest {
                 .contains("Api");
     }
 
+    @Test
+    void aChangeInAnInternalPackageIsNotReported() throws IOException {
+        String internal = "package tool.internal.run; public interface Api ";
+
+        assertThat(incompatibilities(api("before", internal + "{ int size(); }"), api("after", internal + "{}")))
+                .isEmpty();
+    }
+
+    @Test
+    void scriptsAndExamplesUseNoInternalPackage() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (String name : List.of("scripts", "examples", "docs")) {
+            try (Stream<Path> all = Files.walk(ToolRunner.root().resolve(name))) {
+                all.filter(file -> file.toString().matches(".*\\.(java|jsh|md)"))
+                        .forEach(files::add);
+            }
+        }
+
+        assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(file)
+                .content()
+                .doesNotContainPattern("io\\.github\\.rollcall\\.[\\w.]*internal\\."));
+    }
+
     private Path api(String name, String source) throws IOException {
         Path file = Files.createDirectories(folder.resolve(name + "-source")).resolve("Api.java");
         return compiled(name, List.of(Files.writeString(file, source)));
@@ -78,6 +102,7 @@ class LibraryApiTest {
         List<JApiClass> classes = new ArrayList<>(new JarArchiveComparator(comparison)
                 .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
         assertThat(classes).as("compared classes").isNotEmpty();
+        classes.removeIf(type -> type.getFullyQualifiedName().contains(".internal."));
         classes.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
