@@ -53,15 +53,17 @@ final class Interfaces {
             if (response.statusCode() == 200) {
                 lines.add(tool + " route " + route);
                 if (route.equals("/metrics")) {
-                    response.body()
-                            .lines()
-                            .filter(line -> line.startsWith("rollcall_"))
-                            .forEach(line -> addMetric(tool, line));
+                    addMetrics(tool, response.body());
                 } else if (route.equals("/status.json")) {
                     addJson(tool + " /status.json", response.body());
                 }
             }
         }
+    }
+
+    /** Adds the metrics in Prometheus's text format, with their labels. */
+    void addMetrics(String tool, String text) {
+        text.lines().filter(line -> line.startsWith("rollcall_")).forEach(line -> addMetric(tool, line));
     }
 
     private void addMetric(String tool, String sample) {

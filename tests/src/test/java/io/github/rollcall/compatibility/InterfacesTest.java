@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
@@ -38,6 +39,8 @@ class InterfacesTest {
     void everyReleasedOptionAndSubcommandExists() throws IOException {
         Interfaces now = new Interfaces();
         SCRIPTS.keySet().forEach(tool -> now.addCommand(tool, new CommandLine(InProcess.tool(tool)).getCommandSpec()));
+        now.addCommand(
+                "clustercron", new CommandLine(InProcess.tool("clustercron").commandFor("jobs")).getCommandSpec());
         SortedSet<String> missing = released();
         missing.removeIf(line -> !line.matches(COMMAND_LINE));
         assertThat(missing).isNotEmpty();
@@ -54,11 +57,15 @@ class InterfacesTest {
         missing.removeIf(line -> line.matches(COMMAND_LINE));
         assertThat(missing).isNotEmpty();
 
-        try (Fleet fleet = new Fleet(InterfacesTest::current, home)) {
+        try (Fleet fleet = new Fleet(InterfacesTest::current, home);
+                OptionalFeatures features = new OptionalFeatures(fleet)) {
             fleet.startDaemons();
+            features.runJobs();
+            EtcdLab lab = features.backUpAndWatch();
             Interfaces now = new Interfaces();
             await().untilAsserted(() -> {
                 fleet.observe(now);
+                features.observe(lab, now);
                 missing.removeAll(now.lines());
                 assertThat(missing).as("released interfaces that are missing").isEmpty();
             });

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 /** A released version, whose interfaces and stored data every later version must support. */
 public enum Release {
     V0_1_0("0.1.0", "92bd474"),
-    V0_2_0("0.2.0", "1c1189c9");
+    V0_2_0("0.2.0", "1c1189c9"),
+    V0_3_0("0.3.0", "8a42be63");
 
     private final String version;
     private final String commit;
@@ -21,6 +22,16 @@ public enum Release {
 
     static Release newest() {
         return values()[values().length - 1];
+    }
+
+    /** Returns true if this release has what {@link OptionalFeatures} runs. */
+    boolean hasOptionalFeatures() {
+        return compareTo(V0_3_0) >= 0;
+    }
+
+    /** Returns the name of the container in this release's recording. */
+    String container() {
+        return "sample-" + version.replace('.', '-');
     }
 
     /** Returns the folder with what {@link ReleaseRecorder} recorded of this release. */

@@ -3,12 +3,15 @@ package io.github.rollcall.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Builds each {@link Release} that has no recording yet, runs its tools, and records their interfaces and stored data.
@@ -42,6 +46,7 @@ class ReleaseRecorder {
                 .getAsJsonObject()
                 .getAsJsonObject("aliases");
         aliases.remove("demo");
+        aliases.remove("shell");
         for (String tool : aliases.keySet()) {
             jbang(checkout, "build", tool);
             JsonObject built = JsonParser.parseString(jbang(checkout, "info", "tools", tool))
@@ -50,7 +55,7 @@ class ReleaseRecorder {
                     new ArrayList<>(List.of(built.get("applicationJar").getAsString()));
             built.getAsJsonArray("resolvedDependencies").forEach(jar -> jars.add(jar.getAsString()));
             String main = built.get("mainClass").getAsString();
-            addOptions(interfaces, tool, main, jars);
+            addOptions(release, interfaces, tool, main, jars);
             tools.put(
                     tool,
                     ToolRunner.command(
@@ -61,7 +66,55 @@ class ReleaseRecorder {
             fleet.observe(interfaces);
             recordStoredData(fleet, Files.createDirectories(release.recorded()));
         }
+        if (release.hasOptionalFeatures()) {
+            try (Fleet fleet = new Fleet(tools::get, folder.resolve("features"));
+                    OptionalFeatures features = new OptionalFeatures(fleet)) {
+                recordFeatures(release, features, interfaces);
+            }
+        }
         Files.write(release.recorded().resolve("interfaces.txt"), interfaces.lines());
+    }
+
+    private static void recordFeatures(Release release, OptionalFeatures features, Interfaces interfaces)
+            throws Exception {
+        Path to = release.recorded();
+        features.announce(release.container());
+        write(to.resolve("container-keys.json"), features.fleet.etcd.all("/"));
+
+        features.runJobs();
+        write(to.resolve("job-keys.json"), features.fleet.etcd.all("/clustercron/"));
+        Files.writeString(
+                to.resolve("jobs.json"), features.clustercron("jobs", "--json").out());
+        Files.writeString(
+                to.resolve("history.json"),
+                features.clustercron("history", "--json", "nightly").out());
+
+        EtcdLab lab = features.backUpAndWatch();
+        await().until(() -> {
+            features.observe(lab, interfaces);
+            return interfaces
+                    .lines()
+                    .containsAll(List.of(
+                            "etcd-aws-cluster route /readyz",
+                            "etcd-aws-cluster metric rollcall_etcd_backup_size_bytes",
+                            "etcd-aws-cluster metric rollcall_etcd_database_size_bytes"));
+        });
+        String key = features.s3.listObjectsV2(request -> request.bucket(features.bucket)).contents().stream()
+                .map(S3Object::key)
+                .filter(name -> name.endsWith(".db"))
+                .findFirst()
+                .orElseThrow();
+        var backup = features.s3.getObjectAsBytes(
+                request -> request.bucket(features.bucket).key(key));
+        Files.write(to.resolve("backup.db"), backup.asByteArray());
+        write(
+                to.resolve("backup.json"),
+                Map.of("key", key, "metadata", new TreeMap<>(backup.response().metadata())));
+    }
+
+    private static void write(Path file, Map<String, ?> entries) throws IOException {
+        Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+        Files.writeString(file, gson.toJson(new TreeMap<>(entries)) + "\n");
     }
 
     private static void recordStoredData(Fleet fleet, Path to) throws Exception {
@@ -71,12 +124,7 @@ class ReleaseRecorder {
         await().until(() -> Files.exists(revision));
         Files.copy(revision, to.resolve("etcd-revision"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(fleet.cacheFile(), to.resolve("clustercron_cache.json"), StandardCopyOption.REPLACE_EXISTING);
-        String keys = new GsonBuilder()
-                .setPrettyPrinting()
-                .disableHtmlEscaping()
-                .create()
-                .toJson(new TreeMap<>(fleet.etcd.all("/")));
-        Files.writeString(to.resolve("etcd-keys.json"), keys + "\n");
+        write(to.resolve("etcd-keys.json"), fleet.etcd.all("/"));
     }
 
     private static String jbang(Path checkout, String... args) {
@@ -89,7 +137,7 @@ class ReleaseRecorder {
     }
 
     /** Loads the release's script with its own library, and with this JVM's picocli, which reads its options. */
-    private static void addOptions(Interfaces interfaces, String tool, String main, List<String> jars)
+    private static void addOptions(Release release, Interfaces interfaces, String tool, String main, List<String> jars)
             throws Exception {
         ClassLoader picocliOnly = new ClassLoader(ClassLoader.getPlatformClassLoader()) {
             @Override
@@ -105,6 +153,13 @@ class ReleaseRecorder {
             Constructor<?> constructor = loader.loadClass(main).getDeclaredConstructor();
             constructor.setAccessible(true);
             interfaces.addCommand(tool, new CommandLine(constructor.newInstance()).getCommandSpec());
+            if (release.hasOptionalFeatures() && tool.equals("clustercron")) {
+                // clustercron has its subcommands only if the command line names one.
+                Object control = loader.loadClass("io.github.rollcall.tool.Tool")
+                        .getMethod("commandFor", String[].class)
+                        .invoke(constructor.newInstance(), (Object) new String[] {"jobs"});
+                interfaces.addCommand(tool, new CommandLine(control).getCommandSpec());
+            }
         }
     }
 }

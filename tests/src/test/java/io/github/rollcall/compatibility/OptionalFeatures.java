@@ -1,0 +1,141 @@
+package io.github.rollcall.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Runs the opt-in features that releases from 0.3.0 on have: job history, pauses, announced containers, backups and the watch. */
+final class OptionalFeatures implements AutoCloseable {
+    static final String INSTANCE = "i-0123456789abcdef0";
+    static final String DATA = "/data/greeting";
+
+    final Fleet fleet;
+    final S3Client s3 = Moto.shared().client(S3Client.builder());
+    final String bucket = Moto.name("backups");
+
+    private final Deque<Runnable> cleanUp = new ArrayDeque<>();
+    private final String watchAddress = "127.0.0.1:" + Servers.freePort();
+
+    OptionalFeatures(Fleet fleet) {
+        this.fleet = fleet;
+        s3.createBucket(request -> request.bucket(bucket));
+    }
+
+    /** Runs the job {@code nightly}, which succeeds, and the job {@code broken}, which fails. Then pauses {@code nightly}. */
+    void runJobs() {
+        succeeded(job("nightly", "echo all done"));
+        assertThat(job("broken", "echo no disk; exit 3").exit()).isEqualTo(3);
+        succeeded(clustercron("pause", "nightly"));
+    }
+
+    /** The expectation is 50 years, so a recorded job is not overdue when a test reads it. */
+    Run job(String name, String script) {
+        return clustercron(
+                "--instance-id=" + fleet.instance,
+                "--job=" + name,
+                "--no-overlap",
+                "--keep-output",
+                "--expect-every=438000h",
+                "elb",
+                "web",
+                "sh",
+                "-c",
+                script);
+    }
+
+    Run clustercron(String... args) {
+        return fleet.tool("clustercron").args(args).run();
+    }
+
+    /** Starts a container with a label, and etcd-presence with announcements and DNS. Returns the container's ID. */
+    String announce(String container) {
+        DockerServer docker = DockerServer.shared();
+        docker.runContainer(container, "-p", "80", "--label", "rollcall.announce=alb/us-east-1/shop/multiple");
+        cleanUp.push(() -> docker.docker("rm", "-f", container));
+        Run daemon = fleet.tool("etcd-presence")
+                .env("DOCKER_HOST", docker.host())
+                .args("--container", container, "--announce", "--dns", "svc.example.com")
+                .args("--instance-id", INSTANCE, "--host-ip", "10.0.0.7")
+                .start();
+        cleanUp.push(daemon::close);
+        String id = docker.docker("inspect", "--format={{.Id}}", container).strip();
+        await().until(() ->
+                fleet.etcd.all("/rollcall/etcd-presence/").keySet().stream().anyMatch(key -> key.endsWith(id)));
+        return id;
+    }
+
+    /** Returns a group of one instance, on which nothing runs yet. */
+    EtcdLab newGroup() {
+        EtcdLab lab = EtcdLab.of(1);
+        cleanUp.push(lab::close);
+        return lab;
+    }
+
+    /** Returns etcd-aws-cluster on the group's first instance, with the bucket as its store. */
+    ToolRunner clusterTool(EtcdLab lab) {
+        return lab.nodes()
+                .get(0)
+                .own(fleet.tool("etcd-aws-cluster"))
+                .env("ETCDCTL_ENDPOINTS", null)
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .args("--backup-url", "s3://" + bucket + "/etcd");
+    }
+
+    /** Starts etcd with the parameters that the tool writes. */
+    void startCluster(EtcdLab lab, String... options) {
+        Run start = clusterTool(lab)
+                .args("--output", lab.nodes().get(0).parameters.toString())
+                .args(options)
+                .start();
+        lab.startWhenDone(lab.nodes(), List.of(start));
+        lab.awaitQuorum();
+    }
+
+    /** Founds a cluster, writes a key, takes a backup, and starts the watch. */
+    EtcdLab backUpAndWatch() {
+        EtcdLab lab = newGroup();
+        startCluster(lab);
+        lab.write(DATA);
+        succeeded(clusterTool(lab).args("--backup").run());
+        Run watch = clusterTool(lab)
+                .args("--watch", "--leave-on", "spot", "--http", watchAddress)
+                .start();
+        cleanUp.push(watch::close);
+        watch.says("watch: started");
+        return lab;
+    }
+
+    /** Adds what the watch serves, and the formats in which jobs and backups are listed. */
+    void observe(EtcdLab lab, Interfaces interfaces) throws IOException, InterruptedException {
+        interfaces.addDaemon("etcd-aws-cluster", watchAddress);
+        interfaces.addJson(
+                "etcd-aws-cluster --list-backups --json",
+                succeeded(clusterTool(lab).args("--list-backups", "--json").run()));
+        interfaces.addJson(
+                "clustercron jobs --json", clustercron("jobs", "--json").out());
+        interfaces.addJson("clustercron history --json", succeeded(clustercron("history", "--json", "nightly")));
+        interfaces.addMetrics("clustercron", clustercron("jobs", "--prometheus").out());
+    }
+
+    static String succeeded(Run run) {
+        assertThat(run.exit()).as("%s", run).isZero();
+        return run.out();
+    }
+
+    @Override
+    public void close() {
+        cleanUp.forEach(Runnable::run);
+        s3.close();
+    }
+}

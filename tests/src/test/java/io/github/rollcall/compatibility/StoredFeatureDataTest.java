@@ -1,0 +1,166 @@
+package io.github.rollcall.compatibility;
+
+import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.Lease;
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.EtcdLab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens the job history, pauses, announcements, journals and backups that each release wrote, with today's tools. */
+class StoredFeatureDataTest {
+    private Fleet fleet;
+    private OptionalFeatures features;
+
+    static Stream<Release> releases() {
+        return Arrays.stream(Release.values()).filter(Release::hasOptionalFeatures);
+    }
+
+    @BeforeEach
+    void startServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(InterfacesTest::current, home);
+        features = new OptionalFeatures(fleet);
+    }
+
+    @AfterEach
+    void stopServers() {
+        features.close();
+        fleet.close();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void clustercronContinuesTheHistoryAndRespectsThePause(Release release) throws IOException {
+        strings(json(release, "job-keys.json")).forEach(fleet.etcd::put);
+
+        JsonObject jobs = parse(features.clustercron("jobs", "--json").out());
+        assertContains(jobs.get("jobs"), json(release, "jobs.json").get("jobs"));
+        assertContains(history().get("runs"), json(release, "history.json").get("runs"));
+        assertThat(features.job("nightly", "echo again").exit()).isEqualTo(1);
+
+        succeeded(features.clustercron("resume", "nightly"));
+        succeeded(features.job("nightly", "echo again"));
+
+        assertThat(history().getAsJsonArray("runs"))
+                .extracting(run -> run.getAsJsonObject().get("output").getAsString())
+                .containsExactlyInAnyOrder("all done\n", "again\n");
+    }
+
+    private JsonObject history() {
+        return parse(succeeded(features.clustercron("history", "--json", "nightly")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void etcdPresenceReplacesWhatTheJournalNames(Release release) throws IOException {
+        assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
+        Map<String, String> stored = strings(json(release, "container-keys.json"));
+        assertThat(stored.keySet())
+                .anyMatch(key -> key.startsWith("/lbManager/"))
+                .anyMatch(key -> key.startsWith("/skydns/"));
+        String journal = stored.keySet().stream()
+                .filter(key -> key.startsWith("/rollcall/etcd-presence/"))
+                .findFirst()
+                .orElseThrow();
+        try (EtcdConnection etcd = fleet.etcd.connect()) {
+            long lease = Lease.grant(etcd, Duration.ofHours(1)).id();
+            stored.forEach(
+                    (key, value) -> etcd.transaction().put(key, value, lease).commit());
+        }
+
+        features.announce(release.container());
+
+        // The lease lasts an hour, so only the journal can have led to the removal of the old keys.
+        await().untilAsserted(() -> {
+            Map<String, String> now = fleet.etcd.all("/");
+            assertThat(now).doesNotContainKey(journal);
+            assertThat(shapes(now)).isEqualTo(shapes(stored));
+        });
+    }
+
+    /** Returns the keys and values without the IDs and the ports that Docker chooses. */
+    private static List<String> shapes(Map<String, String> keys) {
+        return keys.entrySet().stream()
+                .map(entry ->
+                        entry.toString().replaceAll("/[0-9a-f-]{12,}=", "/ID=").replaceAll("\\b[3-6]\\d{4}\\b", "PORT"))
+                .sorted()
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theBackupIsListedRestoredAndLaterExpired(Release release) throws IOException {
+        JsonObject backup = json(release, "backup.json");
+        String key = backup.get("key").getAsString();
+        features.s3.putObject(
+                request -> request.bucket(features.bucket).key(key).metadata(strings(backup.get("metadata"))),
+                release.recorded().resolve("backup.db"));
+        EtcdLab lab = features.newGroup();
+        assertThat(list(lab)).contains(key);
+
+        features.startCluster(lab, "--restore", "latest");
+
+        assertThat(lab.nodes().get(0).etcd().get(OptionalFeatures.DATA)).isPresent();
+        succeeded(features.clusterTool(lab)
+                .args("--backup", "--keep-last=1", "--keep-hourly=0", "--keep-daily=0", "--keep-weekly=0")
+                .run());
+        assertThat(list(lab)).doesNotContain(key).hasLineCount(2);
+    }
+
+    private String list(EtcdLab lab) {
+        return succeeded(features.clusterTool(lab).args("--list-backups").run());
+    }
+
+    /** A later version may add fields. */
+    private static void assertContains(JsonElement actual, JsonElement recorded) {
+        if (recorded.isJsonArray()) {
+            assertThat(actual.getAsJsonArray()).isNotEmpty().hasSameSizeAs(recorded.getAsJsonArray());
+            for (int i = 0; i < recorded.getAsJsonArray().size(); i++) {
+                assertContains(
+                        actual.getAsJsonArray().get(i),
+                        recorded.getAsJsonArray().get(i));
+            }
+        } else if (recorded.isJsonObject()) {
+            recorded.getAsJsonObject()
+                    .asMap()
+                    .forEach((name, value) ->
+                            assertContains(actual.getAsJsonObject().get(name), value));
+        } else {
+            assertThat(actual).isEqualTo(recorded);
+        }
+    }
+
+    private static JsonObject json(Release release, String file) throws IOException {
+        return parse(Files.readString(release.recorded().resolve(file)));
+    }
+
+    private static JsonObject parse(String text) {
+        return JsonParser.parseString(text).getAsJsonObject();
+    }
+
+    private static Map<String, String> strings(JsonElement object) {
+        Map<String, String> strings = new TreeMap<>();
+        object.getAsJsonObject().asMap().forEach((key, value) -> strings.put(key, value.getAsString()));
+        return strings;
+    }
+}
