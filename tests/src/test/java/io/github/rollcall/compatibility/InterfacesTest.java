@@ -63,9 +63,10 @@ class InterfacesTest {
             features.runJobs();
             EtcdLab lab = features.backUpAndWatch();
             Interfaces now = new Interfaces();
+            features.observeLists(lab, now);
             await().untilAsserted(() -> {
                 fleet.observe(now);
-                features.observe(lab, now);
+                features.observeWatch(now);
                 missing.removeAll(now.lines());
                 assertThat(missing).as("released interfaces that are missing").isEmpty();
             });

@@ -14,12 +14,16 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +68,16 @@ class LibraryApiTest {
     }
 
     @Test
+    void aNestedTypeCountsOnlyIfAScriptCanNameIt() throws IOException {
+        Path after = api("after", "public interface Api {}");
+        Path hidden = api("hidden", "public interface Api {} interface Hidden { record Part() {} }");
+        Path visible = api("visible", "public interface Api { record Part() {} }");
+
+        assertThat(incompatibilities(hidden, after)).isEmpty();
+        assertThat(incompatibilities(visible, after)).contains("Api$Part");
+    }
+
+    @Test
     void aChangeInAnInternalPackageIsNotReported() throws IOException {
         String internal = "package tool.internal.run; public interface Api ";
 
@@ -103,10 +117,25 @@ class LibraryApiTest {
                 .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
         assertThat(classes).as("compared classes").isNotEmpty();
         classes.removeIf(type -> type.getFullyQualifiedName().contains(".internal."));
+        Set<String> wasPublic = classes.stream()
+                .filter(type -> type.getOldClass()
+                        .filter(old -> Modifier.isPublic(old.getModifiers()))
+                        .isPresent())
+                .map(JApiClass::getFullyQualifiedName)
+                .collect(Collectors.toSet());
+        // The members of an interface are marked as public even if no script can name the interface.
+        classes.removeIf(type -> !enclosing(type.getFullyQualifiedName()).allMatch(wasPublic::contains));
         classes.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         return classes.isEmpty() ? "" : new StdoutOutputGenerator(report, classes).generate();
+    }
+
+    /** Returns the names of the types in which a nested type is declared. */
+    private static Stream<String> enclosing(String name) {
+        return IntStream.range(0, name.length())
+                .filter(index -> name.charAt(index) == '$')
+                .mapToObj(index -> name.substring(0, index));
     }
 
     private Path library() throws URISyntaxException {

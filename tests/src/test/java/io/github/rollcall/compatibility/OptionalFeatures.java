@@ -116,9 +116,13 @@ final class OptionalFeatures implements AutoCloseable {
         return lab;
     }
 
-    /** Adds what the watch serves, and the formats in which jobs and backups are listed. */
-    void observe(EtcdLab lab, Interfaces interfaces) throws IOException, InterruptedException {
+    /** Adds the routes, the metrics and the status fields of the watch. */
+    void observeWatch(Interfaces interfaces) throws IOException, InterruptedException {
         interfaces.addDaemon("etcd-aws-cluster", watchAddress);
+    }
+
+    /** Adds the formats in which jobs and backups are listed. */
+    void observeLists(EtcdLab lab, Interfaces interfaces) {
         interfaces.addJson(
                 "etcd-aws-cluster --list-backups --json",
                 succeeded(clusterTool(lab).args("--list-backups", "--json").run()));

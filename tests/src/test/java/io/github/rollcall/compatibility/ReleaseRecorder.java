@@ -90,8 +90,9 @@ class ReleaseRecorder {
                 features.clustercron("history", "--json", "nightly").out());
 
         EtcdLab lab = features.backUpAndWatch();
+        features.observeLists(lab, interfaces);
         await().until(() -> {
-            features.observe(lab, interfaces);
+            features.observeWatch(interfaces);
             return interfaces
                     .lines()
                     .containsAll(List.of(

@@ -12,6 +12,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.tool.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,13 @@ class StoredFeatureDataTest {
     @MethodSource("releases")
     void etcdPresenceReplacesWhatTheJournalNames(Release release) throws IOException {
         assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
-        Map<String, String> stored = strings(json(release, "container-keys.json"));
+        // The journal's key has a digest of the options, which include the path of Docker's socket.
+        String scope = Digests.of(
+                "[" + DockerServer.shared().host() + ", /containers, [" + release.container() + "], [], /lbManager]",
+                8);
+        Map<String, String> stored = new TreeMap<>();
+        strings(json(release, "container-keys.json"))
+                .forEach((key, value) -> stored.put(key.replaceFirst("/[0-9a-f]{8}/", "/" + scope + "/"), value));
         assertThat(stored.keySet())
                 .anyMatch(key -> key.startsWith("/lbManager/"))
                 .anyMatch(key -> key.startsWith("/skydns/"));
