@@ -13,14 +13,17 @@
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceVpc;
+import io.github.rollcall.elbpresence.ElbPresenceCheck;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.TimingOptions;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.process.MonitoringOptions;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
 import java.util.ArrayList;
@@ -79,6 +82,13 @@ class ElbPresence extends Tool {
 
         @Option(names = "--status", description = "Print this instance's health in each target and exit.")
         private boolean status;
+
+        ElbPresenceCheck.Mode toCheck() {
+            if (registerOnly || deregisterOnly) {
+                return registerOnly ? ElbPresenceCheck.Mode.REGISTER_ONLY : ElbPresenceCheck.Mode.DEREGISTER_ONLY;
+            }
+            return status ? ElbPresenceCheck.Mode.STATUS : ElbPresenceCheck.Mode.DAEMON;
+        }
     }
 
     @Option(
@@ -87,8 +97,11 @@ class ElbPresence extends Tool {
                     + " that has this instance, on any port.")
     private boolean everywhere;
 
-    @Option(names = "--dry-run", description = "Print what would be done and exit without changing anything.")
+    @Option(names = "--dry-run", description = "Print what would be done and exit. It does not test permissions; --check does.")
     private boolean dryRun;
+
+    @Mixin
+    private CheckOptions.WithJson checking;
 
     @Mixin
     private TimingOptions timing;
@@ -129,13 +142,20 @@ class ElbPresence extends Tool {
                 "no load balancer: give --elb NAME or --target-group NAME, or set ELB_NAME or TARGET_GROUP");
         boolean once = mode.registerOnly || mode.deregisterOnly || mode.status || dryRun;
         AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
+        List<Ref> refs = groupNames.stream().map(Ref::parse).toList();
+        if (checking.isRequested()) {
+            ElbPresenceCheck check = new ElbPresenceCheck(mode.toCheck(), clients, identity, timing, leave, hooks);
+            return everywhere ? check.everywhere(checking) : check.named(checking, names, refs, command);
+        } else if (dryRun) {
+            Log.of(name()).info("--dry-run does not test permissions; use --check for that");
+        }
         ElbPresenceService service = new ElbPresenceService(
                 clients,
                 identity::instance,
                 timing,
                 once ? Shutdown.byCode() : stopOnSignals(),
                 hooks.lifecycle(leave, identity, clients));
-        service.add(names, groupNames.stream().map(Ref::parse).toList());
+        service.add(names, refs);
         if (everywhere) {
             // The metadata service knows only the VPC of the instance on which this runs.
             service.addEverywhere(

@@ -6,6 +6,7 @@ import io.github.rollcall.tool.OptionGroup;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -49,6 +50,16 @@ public final class HookOptions extends OptionGroup {
         check(
                 hooks.values().stream().filter(hook -> hook.name().equals(name)).count() == 1,
                 "--launch-hook and --termination-hook are both '" + name + "': expected two different hooks");
+    }
+
+    /** Returns the value of {@code --launch-hook}. */
+    public Optional<String> launchHook() {
+        return Optional.ofNullable(hooks.get(Hook.Kind.LAUNCH)).map(Hook::name);
+    }
+
+    /** Returns the value of {@code --termination-hook}. */
+    public Optional<String> terminationHook() {
+        return Optional.ofNullable(hooks.get(Hook.Kind.TERMINATION)).map(Hook::name);
     }
 
     /** Returns true if a hook was named. */

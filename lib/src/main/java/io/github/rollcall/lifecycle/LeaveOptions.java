@@ -60,6 +60,11 @@ public final class LeaveOptions extends OptionGroup {
             description = "How long before a scheduled event the instance leaves (default: ${DEFAULT-VALUE}).")
     Duration maintenanceLead = Duration.ofMinutes(10);
 
+    /** Returns the notices that {@code --leave-on} selects. */
+    public Set<Reason> reasons() {
+        return Set.copyOf(reasons);
+    }
+
     /** Returns true if {@code --leave-on} selects a notice. */
     public boolean isEnabled() {
         return !reasons.isEmpty();

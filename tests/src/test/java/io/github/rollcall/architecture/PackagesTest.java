@@ -26,7 +26,7 @@ class PackagesTest {
     private static final Map<String, List<String>> SHARED = Map.of(
             "tool", List.of(),
             "check", List.of("tool"),
-            "process", List.of("tool"),
+            "process", List.of("check", "tool"),
             "ec2", List.of("check", "tool"),
             "aws", List.of("ec2", "check", "tool"),
             "loadbalancer", List.of("aws", "ec2", "check", "tool"),

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.regions.PartitionMetadata;
+import software.amazon.awssdk.regions.Region;
 
 /**
  * An IAM action on a resource, which a request tests. The request may be a plain call of the SDK, or library code that throws a
@@ -25,6 +27,11 @@ public record Permission(String action, String resource) {
     /** Returns a permission for an action that supports only the resource {@code *}. */
     public static Permission of(String action) {
         return new Permission(action, "*");
+    }
+
+    /** Returns the ARN of a resource in any account, for a resource whose ARN AWS does not report. */
+    public static String arn(String service, String region, String resource) {
+        return String.join(":", "arn", PartitionMetadata.of(Region.of(region)).id(), service, region, "*", resource);
     }
 
     /**

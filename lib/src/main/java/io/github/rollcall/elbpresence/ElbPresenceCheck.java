@@ -1,0 +1,154 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.check.AwsChecks;
+import io.github.rollcall.check.CheckOptions;
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.ec2.InstanceVpc;
+import io.github.rollcall.ec2.internal.check.MetadataChecks;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
+import io.github.rollcall.lifecycle.Reason;
+import io.github.rollcall.lifecycle.internal.check.HookChecks;
+import io.github.rollcall.lifecycle.internal.check.NoticeChecks;
+import io.github.rollcall.loadbalancer.MembershipSearch;
+import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
+import io.github.rollcall.loadbalancer.internal.check.DrainLimits;
+import io.github.rollcall.loadbalancer.internal.check.TargetCheck;
+import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
+import io.github.rollcall.process.internal.check.CommandCheck;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs {@code elb-presence --check}. Call one of the methods that return an exit code. */
+@NullMarked
+public final class ElbPresenceCheck {
+    /** What the command line would do without {@code --check}. */
+    public enum Mode {
+        /** Registers, and deregisters at the end. */
+        DAEMON,
+        /** Only registers. */
+        REGISTER_ONLY,
+        /** Only deregisters. */
+        DEREGISTER_ONLY,
+        /** Only reads the health. */
+        STATUS
+    }
+
+    private final Mode mode;
+    private final AwsClients aws;
+    private final IdentityOptions identity;
+    private final TimingOptions timing;
+    private final LeaveOptions leave;
+    private final HookOptions hooks;
+
+    /** Creates the check without making a call. */
+    public ElbPresenceCheck(
+            Mode mode, AwsClients aws, IdentityOptions identity, TimingOptions timing, LeaveOptions leave, HookOptions hooks) {
+        this.mode = mode;
+        this.aws = aws;
+        this.identity = identity;
+        this.timing = timing;
+        this.leave = leave;
+        this.hooks = hooks;
+    }
+
+    /**
+     * Checks the named targets, prints the report, and returns the exit code.
+     *
+     * @param command the command that would be run, or an empty list
+     */
+    public int named(CheckOptions options, List<String> names, List<Ref> groups, List<String> command) {
+        return Checklist.run(options, list -> {
+            Fact<InstanceIdentity> instance = MetadataChecks.instance(list, identity);
+            // Target groups that are named by their ARNs need no configured region.
+            boolean needsRegion = !names.isEmpty() || hooks.isEnabled() || groups.stream().anyMatch(group -> group.region() == null);
+            Fact<AwsClients> account = needsRegion || groups.isEmpty()
+                    ? AwsChecks.account(list, aws)
+                    : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()));
+            TargetChecks targets = new TargetChecks(list, account);
+            names.stream().distinct().forEach(name -> check(targets.classic("elb/" + name, Optional.empty(), name), instance));
+            groups.stream().distinct().forEach(group -> check(targets.targetGroup(label(group), Optional.empty(), group), instance));
+            checkLifecycle(list, account, instance);
+            if (!command.isEmpty()) {
+                list.add("command", () -> CommandCheck.executable(command.get(0)));
+            }
+        });
+    }
+
+    /** Checks the search of {@code --everywhere} and the targets that it finds now, prints the report, and returns the exit code. */
+    public int everywhere(CheckOptions options) {
+        return Checklist.run(options, list -> {
+            Fact<InstanceIdentity> instance = MetadataChecks.instance(list, identity);
+            Fact<AwsClients> account = AwsChecks.account(list, aws);
+            Fact<Set<String>> found = list.find(
+                    "search",
+                    instance.after(new TargetChecks(list, account).listing()),
+                    this::search,
+                    labels -> labels.isEmpty()
+                            ? Finding.warning("the instance is in no load balancer, so deregistering was not tested", "repeat the check while it is registered")
+                            : Finding.ok("the instance is in " + String.join(", ", labels)));
+            list.group("targets", found, (group, labels) -> {
+                TargetChecks targets = new TargetChecks(group, account);
+                for (String label : labels) {
+                    String name = label.substring(label.indexOf('/') + 1);
+                    check(
+                            label.startsWith("elb/")
+                                    ? targets.classic(label, Optional.empty(), name)
+                                    : targets.targetGroup(label, Optional.empty(), Ref.parse(name)),
+                            instance);
+                }
+            });
+            checkLifecycle(list, account, instance);
+        });
+    }
+
+    private Set<String> search(InstanceIdentity instance) {
+        Set<String> labels = new TreeSet<>();
+        new MembershipSearch(aws, () -> instance, () -> ownMetadata().flatMap(InstanceVpc::read))
+                .resume((label, loadBalancer) -> labels.add(label));
+        return labels;
+    }
+
+    private void check(TargetCheck target, Fact<InstanceIdentity> instance) {
+        target.health(instance);
+        DrainLimits limits = new DrainLimits(timing.drainTimeout, timing.linger, leave.reasons().contains(Reason.SPOT));
+        switch (mode) {
+            case DAEMON -> target.listener().placement(ownMetadata()).writes().drain(limits);
+            case REGISTER_ONLY -> target.listener().placement(ownMetadata()).registration();
+            case DEREGISTER_ONLY -> target.deregistration().drain(limits);
+            case STATUS -> {}
+        }
+    }
+
+    private void checkLifecycle(Checklist list, Fact<AwsClients> account, Fact<InstanceIdentity> instance) {
+        if (mode == Mode.STATUS) {
+            return;
+        }
+        Set<Reason> notices = EnumSet.noneOf(Reason.class);
+        notices.addAll(leave.reasons());
+        if (hooks.isEnabled() && !identity.isInstanceIdGiven()) {
+            notices.add(Reason.SCALE_IN);
+        }
+        NoticeChecks.add(list, identity.metadata(), notices);
+        HookChecks.add(list, account, instance, hooks);
+    }
+
+    /** The metadata service describes only the instance on which this process runs. */
+    private Optional<InstanceMetadataClient> ownMetadata() {
+        return identity.isInstanceIdGiven() ? Optional.empty() : Optional.of(identity.metadata());
+    }
+
+    private static String label(Ref group) {
+        return "tg/" + group + (group.region() == null ? "" : "@" + group.region());
+    }
+}

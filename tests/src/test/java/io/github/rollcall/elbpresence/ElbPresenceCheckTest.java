@@ -1,0 +1,157 @@
+package io.github.rollcall.elbpresence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.CheckProof;
+import io.github.rollcall.harness.CheckReport;
+import io.github.rollcall.harness.IamPolicy;
+import io.github.rollcall.harness.IamProxy;
+import io.github.rollcall.harness.IamProxy.Response;
+import io.github.rollcall.harness.IamRequest;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.StrictAws;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ElbPresenceCheckTest {
+    private static final String ID = "i-0123456789abcdef0";
+    private static final String NOBODY = "i-00000000000000000";
+    private static final String ZONE = "/latest/meta-data/placement/availability-zone";
+    private static final String VPC = "/latest/meta-data/network/interfaces/macs/0e:00:00:00:00:01/vpc-id";
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final StrictAws aws = StrictAws.inRealTime().withoutLimits();
+    private final Balancer web = aws.classic("web").deregistrationDelay(Duration.ofSeconds(30));
+    private final Balancer api = aws.targetGroup("api").deregistrationDelay(Duration.ofSeconds(30));
+    private final MetadataServer metadata = MetadataServer.of(ID, "10.0.0.5")
+            .with("/latest/meta-data/mac", "0e:00:00:00:00:01")
+            .with(VPC, "vpc-0123456789abcdef0")
+            .with(ZONE, "us-east-1a");
+    private final ScalingInstance instance = aws.group("fleet")
+            .launchHook("ready", HOUR)
+            .terminationHook("drain", HOUR)
+            .instance(ID)
+            .on(metadata);
+    private final IamProxy iam = IamProxy.before(aws.url()).answer("elasticloadbalancing:DescribeLoadBalancers", ElbPresenceCheckTest::describe);
+
+    /** Adds the listeners and the application load balancers, which the stand-in lacks. A listing is forwarded. */
+    private static Response describe(IamRequest request) {
+        String result;
+        if (request.body().contains("LoadBalancerArns")) {
+            result = "<LoadBalancers><member><AvailabilityZones><member><ZoneName>us-east-1a</ZoneName></member>"
+                    + "</AvailabilityZones></member></LoadBalancers>";
+        } else if (request.body().contains("LoadBalancerNames")) {
+            result = "<LoadBalancerDescriptions><member><VPCId>vpc-0123456789abcdef0</VPCId>"
+                    + "<AvailabilityZones><member>us-east-1a</member></AvailabilityZones>"
+                    + "<ListenerDescriptions><member><Listener/></member></ListenerDescriptions>"
+                    + "</member></LoadBalancerDescriptions>";
+        } else {
+            return null;
+        }
+        return new Response(
+                200,
+                "<DescribeLoadBalancersResponse><DescribeLoadBalancersResult>" + result
+                        + "</DescribeLoadBalancersResult></DescribeLoadBalancersResponse>");
+    }
+
+    @AfterEach
+    void stop() {
+        iam.close();
+        aws.close();
+        metadata.close();
+    }
+
+    private InProcess check(String... args) {
+        return InProcess.script("ElbPresence")
+                .aws(iam.url())
+                .on(metadata)
+                .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
+                .args("--check", "--json", "--aws-timeout", "20s")
+                .args(args);
+    }
+
+    private List<Object> state() {
+        return List.of(web.registered(), api.registered(), instance.state(), instance.heartbeats(), instance.completions());
+    }
+
+    @Test
+    void everyActionOfThePolicyIsTested() {
+        web.with(ID);
+        IamPolicy policy = IamPolicy.of("elb-presence").with("LOAD_BALANCER", "web").with("TARGET_GROUP", "api");
+
+        // This stand-in registers every ID, as emulators do, so the proof also covers the removal of the probe.
+        List<IamRequest> requests = new CheckProof(iam, policy, this::state)
+                .verify(check("--elb", "web", "--target-group", "api"), check("--deregister-only", "--everywhere"));
+
+        assertThat(requests).filteredOn(IamRequest::isWrite).isNotEmpty().allMatch(request -> request.body().contains(NOBODY) && !request.body().contains(ID));
+    }
+
+    @Test
+    void everyActionForHooksIsTestedWhileAHookWaits() {
+        instance.terminate();
+
+        new CheckProof(iam, IamPolicy.of("elb-presence", "lifecycle-hooks").with("GROUP", "fleet"), this::state)
+                .except(IamPolicy.of("elb-presence").actions().toArray(String[]::new))
+                .verify(check("--target-group", "api", "--launch-hook", "ready", "--termination-hook", "drain"));
+
+        assertThat(instance.state()).isEqualTo("Terminating:Wait");
+    }
+
+    @Test
+    void aGoodSetUpIsOkAndRunsNoCommand(@TempDir Path folder) {
+        aws.notRunning(NOBODY);
+        instance.launch();
+        Path touched = folder.resolve("touched");
+
+        CheckReport report = CheckReport.of(check("--elb", "web", "--target-group", "api", "--drain-timeout", "60s")
+                .args("--leave-on", "spot", "--launch-hook", "ready", "--", "touch", touched.toString())
+                .run());
+
+        assertThat(report.checks()).hasSizeGreaterThan(30).allMatch(row -> row.result().equals("ok"));
+        assertThat(touched).doesNotExist();
+    }
+
+    @Test
+    void everyMistakeIsReportedInOneRun() {
+        aws.targetGroup("idle").withoutListener().deregistrationDelay(Duration.ofMinutes(5));
+        metadata.with(ZONE, "us-east-1f").with(VPC, "vpc-0ther");
+
+        CheckReport report = CheckReport.of(check("--elb", "wbe", "--target-group", "api,idle", "--drain-timeout", "20s")
+                .args("--leave-on", "spot", "--launch-hook", "drain", "--termination-hook", "gone", "--", "/no/such/program")
+                .run());
+
+        assertThat(report.exit()).isEqualTo(78);
+        assertThat(report.with("failed"))
+                .extracting(CheckReport.Row::check)
+                .containsExactly("elb/wbe", "tg/api VPC", "tg/api zone", "tg/idle listener", "tg/idle VPC", "hook/drain", "hook/gone", "command");
+        assertThat(report.row("elb/wbe register").result()).isEqualTo("not checked");
+        assertThat(report.row("tg/api drain").detail()).contains("does not fit into --drain-timeout 20s");
+        assertThat(report.row("tg/idle drain").detail()).contains("does not fit into a Spot notice");
+    }
+
+    @Test
+    void aPolicyForAnotherResourceNamesBothWrites() {
+        iam.enforce(IamPolicy.of("elb-presence").with("TARGET_GROUP", "other"));
+
+        assertThat(CheckReport.of(check("--target-group", "api").run()).with("failed"))
+                .extracting(CheckReport.Row::remedy)
+                .containsExactly(
+                        "allow elasticloadbalancing:DeregisterTargets on " + api.arn() + " in the IAM policy",
+                        "allow elasticloadbalancing:RegisterTargets on " + api.arn() + " in the IAM policy");
+        assertThat(check("--target-group", "api", "--status").run().exit()).isZero();
+    }
+
+    @Test
+    void aDryRunSaysThatItTestsNoPermissions() {
+        InProcess.Run run = InProcess.script("ElbPresence").aws(iam.url()).on(metadata).args("--elb", "web", "--dry-run").run();
+
+        assertThat(run.err()).contains("does not test permissions");
+    }
+}
