@@ -97,7 +97,9 @@ class ElbPresence extends Tool {
                     + " that has this instance, on any port.")
     private boolean everywhere;
 
-    @Option(names = "--dry-run", description = "Print what would be done and exit. It does not test permissions; --check does.")
+    @Option(
+            names = "--dry-run",
+            description = "Print what would be done and exit. It does not test permissions; --check does.")
     private boolean dryRun;
 
     @Mixin

@@ -53,7 +53,12 @@ public final class ElbPresenceCheck {
 
     /** Creates the check without making a call. */
     public ElbPresenceCheck(
-            Mode mode, AwsClients aws, IdentityOptions identity, TimingOptions timing, LeaveOptions leave, HookOptions hooks) {
+            Mode mode,
+            AwsClients aws,
+            IdentityOptions identity,
+            TimingOptions timing,
+            LeaveOptions leave,
+            HookOptions hooks) {
         this.mode = mode;
         this.aws = aws;
         this.identity = identity;
@@ -71,13 +76,18 @@ public final class ElbPresenceCheck {
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> instance = MetadataChecks.instance(list, identity);
             // Target groups that are named by their ARNs need no configured region.
-            boolean needsRegion = !names.isEmpty() || hooks.isEnabled() || groups.stream().anyMatch(group -> group.region() == null);
+            boolean needsRegion =
+                    !names.isEmpty() || hooks.isEnabled() || groups.stream().anyMatch(group -> group.region() == null);
             Fact<AwsClients> account = needsRegion || groups.isEmpty()
                     ? AwsChecks.account(list, aws)
                     : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()));
             TargetChecks targets = new TargetChecks(list, account);
-            names.stream().distinct().forEach(name -> check(targets.classic("elb/" + name, Optional.empty(), name), instance));
-            groups.stream().distinct().forEach(group -> check(targets.targetGroup(label(group), Optional.empty(), group), instance));
+            names.stream()
+                    .distinct()
+                    .forEach(name -> check(targets.classic("elb/" + name, Optional.empty(), name), instance));
+            groups.stream()
+                    .distinct()
+                    .forEach(group -> check(targets.targetGroup(label(group), Optional.empty(), group), instance));
             checkLifecycle(list, account, instance);
             if (!command.isEmpty()) {
                 list.add("command", () -> CommandCheck.executable(command.get(0)));
@@ -95,7 +105,9 @@ public final class ElbPresenceCheck {
                     instance.after(new TargetChecks(list, account).listing()),
                     this::search,
                     labels -> labels.isEmpty()
-                            ? Finding.warning("the instance is in no load balancer, so deregistering was not tested", "repeat the check while it is registered")
+                            ? Finding.warning(
+                                    "the instance is in no load balancer, so deregistering was not tested",
+                                    "repeat the check while it is registered")
                             : Finding.ok("the instance is in " + String.join(", ", labels)));
             list.group("targets", found, (group, labels) -> {
                 TargetChecks targets = new TargetChecks(group, account);
@@ -121,7 +133,8 @@ public final class ElbPresenceCheck {
 
     private void check(TargetCheck target, Fact<InstanceIdentity> instance) {
         target.health(instance);
-        DrainLimits limits = new DrainLimits(timing.drainTimeout, timing.linger, leave.reasons().contains(Reason.SPOT));
+        DrainLimits limits = new DrainLimits(
+                timing.drainTimeout, timing.linger, leave.reasons().contains(Reason.SPOT));
         switch (mode) {
             case DAEMON -> target.listener().placement(ownMetadata()).writes().drain(limits);
             case REGISTER_ONLY -> target.listener().placement(ownMetadata()).registration();

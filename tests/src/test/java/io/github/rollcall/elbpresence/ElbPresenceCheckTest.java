@@ -39,7 +39,8 @@ class ElbPresenceCheckTest {
             .terminationHook("drain", HOUR)
             .instance(ID)
             .on(metadata);
-    private final IamProxy iam = IamProxy.before(aws.url()).answer("elasticloadbalancing:DescribeLoadBalancers", ElbPresenceCheckTest::describe);
+    private final IamProxy iam = IamProxy.before(aws.url())
+            .answer("elasticloadbalancing:DescribeLoadBalancers", ElbPresenceCheckTest::describe);
 
     /** Adds the listeners and the application load balancers, which the stand-in lacks. A listing is forwarded. */
     private static Response describe(IamRequest request) {
@@ -78,19 +79,25 @@ class ElbPresenceCheckTest {
     }
 
     private List<Object> state() {
-        return List.of(web.registered(), api.registered(), instance.state(), instance.heartbeats(), instance.completions());
+        return List.of(
+                web.registered(), api.registered(), instance.state(), instance.heartbeats(), instance.completions());
     }
 
     @Test
     void everyActionOfThePolicyIsTested() {
         web.with(ID);
-        IamPolicy policy = IamPolicy.of("elb-presence").with("LOAD_BALANCER", "web").with("TARGET_GROUP", "api");
+        IamPolicy policy =
+                IamPolicy.of("elb-presence").with("LOAD_BALANCER", "web").with("TARGET_GROUP", "api");
 
         // This stand-in registers every ID, as emulators do, so the proof also covers the removal of the probe.
         List<IamRequest> requests = new CheckProof(iam, policy, this::state)
                 .verify(check("--elb", "web", "--target-group", "api"), check("--deregister-only", "--everywhere"));
 
-        assertThat(requests).filteredOn(IamRequest::isWrite).isNotEmpty().allMatch(request -> request.body().contains(NOBODY) && !request.body().contains(ID));
+        assertThat(requests)
+                .filteredOn(IamRequest::isWrite)
+                .isNotEmpty()
+                .allMatch(request ->
+                        request.body().contains(NOBODY) && !request.body().contains(ID));
     }
 
     @Test
@@ -114,7 +121,8 @@ class ElbPresenceCheckTest {
                 .args("--leave-on", "spot", "--launch-hook", "ready", "--", "touch", touched.toString())
                 .run());
 
-        assertThat(report.checks()).hasSizeGreaterThan(30).allMatch(row -> row.result().equals("ok"));
+        assertThat(report.checks()).hasSizeGreaterThan(30).allMatch(row -> row.result()
+                .equals("ok"));
         assertThat(touched).doesNotExist();
     }
 
@@ -123,14 +131,31 @@ class ElbPresenceCheckTest {
         aws.targetGroup("idle").withoutListener().deregistrationDelay(Duration.ofMinutes(5));
         metadata.with(ZONE, "us-east-1f").with(VPC, "vpc-0ther");
 
-        CheckReport report = CheckReport.of(check("--elb", "wbe", "--target-group", "api,idle", "--drain-timeout", "20s")
-                .args("--leave-on", "spot", "--launch-hook", "drain", "--termination-hook", "gone", "--", "/no/such/program")
-                .run());
+        CheckReport report =
+                CheckReport.of(check("--elb", "wbe", "--target-group", "api,idle", "--drain-timeout", "20s")
+                        .args(
+                                "--leave-on",
+                                "spot",
+                                "--launch-hook",
+                                "drain",
+                                "--termination-hook",
+                                "gone",
+                                "--",
+                                "/no/such/program")
+                        .run());
 
         assertThat(report.exit()).isEqualTo(78);
         assertThat(report.with("failed"))
                 .extracting(CheckReport.Row::check)
-                .containsExactly("elb/wbe", "tg/api VPC", "tg/api zone", "tg/idle listener", "tg/idle VPC", "hook/drain", "hook/gone", "command");
+                .containsExactly(
+                        "elb/wbe",
+                        "tg/api VPC",
+                        "tg/api zone",
+                        "tg/idle listener",
+                        "tg/idle VPC",
+                        "hook/drain",
+                        "hook/gone",
+                        "command");
         assertThat(report.row("elb/wbe register").result()).isEqualTo("not checked");
         assertThat(report.row("tg/api drain").detail()).contains("does not fit into --drain-timeout 20s");
         assertThat(report.row("tg/idle drain").detail()).contains("does not fit into a Spot notice");
@@ -150,7 +175,11 @@ class ElbPresenceCheckTest {
 
     @Test
     void aDryRunSaysThatItTestsNoPermissions() {
-        InProcess.Run run = InProcess.script("ElbPresence").aws(iam.url()).on(metadata).args("--elb", "web", "--dry-run").run();
+        InProcess.Run run = InProcess.script("ElbPresence")
+                .aws(iam.url())
+                .on(metadata)
+                .args("--elb", "web", "--dry-run")
+                .run();
 
         assertThat(run.err()).contains("does not test permissions");
     }

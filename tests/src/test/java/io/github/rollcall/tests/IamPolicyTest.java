@@ -63,12 +63,11 @@ class IamPolicyTest {
     void elbPresenceWorksWithExactlyItsActions() {
         String web = moto.classic();
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        InProcess tool = tool("ElbPresence")
-                .args("--instance-id", moto.instance().instanceId(), "--elb", web, "--target-group", api)
-                .args("--stop-timeout", "100ms");
+        InProcess targets = tool("ElbPresence").args("--elb", web, "--target-group", api, "--stop-timeout", "100ms");
 
         assertExact(IamPolicy.of("elb-presence").with("LOAD_BALANCER", web).with("TARGET_GROUP", api), 0, () -> {
-            // The wait exceeds 10 s, because some runs find the instance registered and have to confirm its health.
+            // An instance that an earlier run left registered would need no permission to register.
+            InProcess tool = targets.args("--instance-id", moto.instance().instanceId());
             Run register = tool.args("--register-only", "--wait", "12s").run();
             return register.exit() == 0 ? tool.args("--deregister-only").run() : register;
         });
@@ -78,7 +77,8 @@ class IamPolicyTest {
     void clusterCronWorksWithExactlyItsActions() {
         String web = moto.classic();
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        InProcess tool = tool("ClusterCron").args("--instance-id", moto.instance().instanceId());
+        InProcess tool =
+                tool("ClusterCron").args("--instance-id", moto.instance().instanceId());
 
         // Nothing is registered, so a permitted election ends with "not the master".
         assertExact(IamPolicy.of("clustercron"), 1, () -> {
@@ -90,7 +90,8 @@ class IamPolicyTest {
     @Test
     void lbmanagerWorksOnClassicLoadBalancersWithExactlyItsActions() {
         String web = moto.classic();
-        String key = "elb/" + Moto.REGION + "/" + web + "/multiple/" + moto.instance().instanceId();
+        String key = "elb/" + Moto.REGION + "/" + web + "/multiple/"
+                + moto.instance().instanceId();
 
         assertExact(IamPolicy.of("lbmanager-elb").with("LOAD_BALANCER", web), 0, () -> manage(key));
     }
@@ -98,7 +99,8 @@ class IamPolicyTest {
     @Test
     void lbmanagerWorksOnTargetGroupsWithExactlyItsActions() {
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        String key = "alb/" + Moto.REGION + "/" + api + "/multiple/" + moto.instance().instanceId();
+        String key = "alb/" + Moto.REGION + "/" + api + "/multiple/"
+                + moto.instance().instanceId();
 
         assertExact(IamPolicy.of("lbmanager-alb").with("TARGET_GROUP", api), 0, () -> manage(key));
     }
@@ -126,7 +128,8 @@ class IamPolicyTest {
     /** Reads the health, registers a member and deregisters it. Returns the first run that fails, or else the last run. */
     private Run manage(String key) {
         try (EtcdServer etcd = EtcdServer.start()) {
-            InProcess tool = tool("LbManager").env("ETCDCTL_ENDPOINTS", etcd.url().toString());
+            InProcess tool =
+                    tool("LbManager").env("ETCDCTL_ENDPOINTS", etcd.url().toString());
             etcd.put("/lbManager/" + key, "");
             Run run = tool.args("status").run();
             if (run.exit() == 0) {

@@ -72,19 +72,26 @@ public final class HookChecks {
                         "remove --launch-hook and --termination-hook, or check the region",
                         null));
         return new Group(
-                sdk, name, Permission.arn("autoscaling", caller.aws().region(), "autoScalingGroup:*:autoScalingGroupName/" + name));
+                sdk,
+                name,
+                Permission.arn(
+                        "autoscaling", caller.aws().region(), "autoScalingGroup:*:autoScalingGroupName/" + name));
     }
 
     private static Finding exists(Group group, String name, String option, String transition) {
         List<LifecycleHook> all = Permission.of("autoscaling:DescribeLifecycleHooks")
                 .call(() -> group.sdk().describeLifecycleHooks(r -> r.autoScalingGroupName(group.name())))
                 .lifecycleHooks();
-        Optional<LifecycleHook> hook = all.stream().filter(candidate -> name.equals(candidate.lifecycleHookName())).findFirst();
+        Optional<LifecycleHook> hook = all.stream()
+                .filter(candidate -> name.equals(candidate.lifecycleHookName()))
+                .findFirst();
         if (hook.isEmpty()) {
-            List<String> names = all.stream().map(LifecycleHook::lifecycleHookName).toList();
+            List<String> names =
+                    all.stream().map(LifecycleHook::lifecycleHookName).toList();
             return Finding.failed(
                     ExitCode.CONFIG,
-                    "the group " + group.name() + " has no such hook" + (names.isEmpty() ? "" : "; it has " + String.join(", ", names)),
+                    "the group " + group.name() + " has no such hook"
+                            + (names.isEmpty() ? "" : "; it has " + String.join(", ", names)),
                     "create the hook, or correct " + option);
         }
         return transition.equals(hook.get().lifecycleTransition())
@@ -96,16 +103,18 @@ public final class HookChecks {
     }
 
     private static Finding complete(Group group, String hook) {
-        return probe(group, "CompleteLifecycleAction", token -> group.sdk().completeLifecycleAction(r -> r.autoScalingGroupName(group.name())
-                .lifecycleHookName(hook)
-                .lifecycleActionToken(token)
-                .lifecycleActionResult("CONTINUE")));
+        return probe(group, "CompleteLifecycleAction", token -> group.sdk()
+                .completeLifecycleAction(r -> r.autoScalingGroupName(group.name())
+                        .lifecycleHookName(hook)
+                        .lifecycleActionToken(token)
+                        .lifecycleActionResult("CONTINUE")));
     }
 
     private static Finding heartbeat(Group group, String hook) {
-        return probe(group, "RecordLifecycleActionHeartbeat", token -> group.sdk().recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(group.name())
-                .lifecycleHookName(hook)
-                .lifecycleActionToken(token)));
+        return probe(group, "RecordLifecycleActionHeartbeat", token -> group.sdk()
+                .recordLifecycleActionHeartbeat(r -> r.autoScalingGroupName(group.name())
+                        .lifecycleHookName(hook)
+                        .lifecycleActionToken(token)));
     }
 
     private static Finding probe(Group group, String operation, Function<String, ?> request) {

@@ -27,7 +27,8 @@ public final class NoticeChecks {
             return;
         }
         // Only a working metadata service makes the absence of a notice meaningful.
-        Fact<String> service = list.find("notices", () -> ownId(metadata), id -> Finding.ok("read for the instance " + id));
+        Fact<String> service =
+                list.find("notices", () -> ownId(metadata), id -> Finding.ok("read for the instance " + id));
         for (Reason reason : EnumSet.copyOf(reasons)) {
             list.add("notice " + reason, service, id -> describe(reason, metadata.readWithRetries(path(reason))));
         }
@@ -38,16 +39,20 @@ public final class NoticeChecks {
             return metadata.identity().id();
         } catch (RollcallException e) {
             throw RollcallException.withRemedy(
-                    e.exit(), e.problem(), "make the metadata service reachable, or use --leave-on none and no hook", e);
+                    e.exit(),
+                    e.problem(),
+                    "make the metadata service reachable, or use --leave-on none and no hook",
+                    e);
         }
     }
 
     private static Finding describe(Reason reason, Optional<String> document) {
         if (reason == Reason.SCALE_IN) {
             return document.map(state -> Finding.ok("the target lifecycle state is " + Printable.quote(state)))
-                    .orElseGet(() -> Finding.warning(
-                            "the metadata service has no target lifecycle state",
-                            "check that the instance is in an Auto Scaling group; AWS can also omit the state after a stop and start"));
+                    .orElseGet(
+                            () -> Finding.warning(
+                                    "the metadata service has no target lifecycle state",
+                                    "check that the instance is in an Auto Scaling group; AWS can also omit the state after a stop and start"));
         }
         return Finding.ok(document.filter(text -> !text.equals("[]"))
                 .map(text -> "can be read, and is " + Printable.quote(text))

@@ -42,17 +42,22 @@ final class PlacementChecks {
         Set<String> enabled = target.zones();
         Optional<String> own = metadata.readWithRetries("placement/availability-zone");
         if (own.isEmpty() || enabled.isEmpty()) {
-            return Finding.notChecked((own.isEmpty() ? "the metadata service" : "AWS") + " reports no Availability Zone");
+            return Finding.notChecked(
+                    (own.isEmpty() ? "the metadata service" : "AWS") + " reports no Availability Zone");
         }
         if (enabled.contains(own.get())) {
             return Finding.ok(own.get() + " is enabled");
         }
-        if (target.hasAddresses() && InstanceVpc.read(metadata).filter(vpc -> !target.vpc().equals(Optional.of(vpc))).isPresent()) {
+        if (target.hasAddresses()
+                && InstanceVpc.read(metadata)
+                        .filter(vpc -> !target.vpc().equals(Optional.of(vpc)))
+                        .isPresent()) {
             return Finding.notChecked("an address outside the VPC receives traffic from all zones");
         }
         return Finding.failed(
                 ExitCode.CONFIG,
-                "this instance is in " + own.get() + ", but the load balancer has only " + String.join(", ", new TreeSet<>(enabled)),
+                "this instance is in " + own.get() + ", but the load balancer has only "
+                        + String.join(", ", new TreeSet<>(enabled)),
                 "add a subnet in " + own.get() + " to the load balancer");
     }
 }

@@ -35,7 +35,8 @@ final class ProbedClassic implements ProbedTarget {
     /** Finds the load balancer through its health, because not every policy allows describing it. */
     static ProbedTarget find(AwsClients aws, String region, String name) {
         ElasticLoadBalancingClient sdk = aws.client(ElasticLoadBalancingClient.builder(), region);
-        int members = HEALTH.call(() -> new ClassicLoadBalancer(sdk, name).health()).size();
+        int members =
+                HEALTH.call(() -> new ClassicLoadBalancer(sdk, name).health()).size();
         return new ProbedClassic(sdk, name, region, members);
     }
 
@@ -76,12 +77,14 @@ final class ProbedClassic implements ProbedTarget {
 
     @Override
     public Object register(List<String> ids) {
-        return sdk.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(name).instances(instances(ids)));
+        return sdk.registerInstancesWithLoadBalancer(
+                r -> r.loadBalancerName(name).instances(instances(ids)));
     }
 
     @Override
     public Object deregister(List<String> ids) {
-        return sdk.deregisterInstancesFromLoadBalancer(r -> r.loadBalancerName(name).instances(instances(ids)));
+        return sdk.deregisterInstancesFromLoadBalancer(
+                r -> r.loadBalancerName(name).instances(instances(ids)));
     }
 
     @Override

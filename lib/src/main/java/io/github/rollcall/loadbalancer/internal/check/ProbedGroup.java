@@ -34,7 +34,10 @@ record ProbedGroup(ElasticLoadBalancingV2Client sdk, TargetGroup group, LoadBala
                 .stream()
                 .findFirst()
                 .orElseThrow(() -> RollcallException.withRemedy(
-                        ExitCode.CONFIG, "not found: no target group " + ref.nameOrArn(), "check the name and the region", null));
+                        ExitCode.CONFIG,
+                        "not found: no target group " + ref.nameOrArn(),
+                        "check the name and the region",
+                        null));
         return new ProbedGroup(sdk, group, TargetGroupClient.of(sdk, group, ref.port()));
     }
 
@@ -75,7 +78,8 @@ record ProbedGroup(ElasticLoadBalancingV2Client sdk, TargetGroup group, LoadBala
 
     @Override
     public Object deregister(List<String> ids) {
-        return sdk.deregisterTargets(r -> r.targetGroupArn(group.targetGroupArn()).targets(targets(ids)));
+        return sdk.deregisterTargets(
+                r -> r.targetGroupArn(group.targetGroupArn()).targets(targets(ids)));
     }
 
     /** AWS lists a load balancer only if one of its listeners or rules forwards to the group. */
@@ -104,6 +108,8 @@ record ProbedGroup(ElasticLoadBalancingV2Client sdk, TargetGroup group, LoadBala
     }
 
     private static List<TargetDescription> targets(List<String> ids) {
-        return ids.stream().map(id -> TargetDescription.builder().id(id).build()).toList();
+        return ids.stream()
+                .map(id -> TargetDescription.builder().id(id).build())
+                .toList();
     }
 }

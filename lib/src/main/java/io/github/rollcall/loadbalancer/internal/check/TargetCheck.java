@@ -29,7 +29,12 @@ public final class TargetCheck {
     private final Ec2Needs needs;
     private final Consumer<List<String>> requireEc2;
 
-    TargetCheck(Checklist list, String label, Fact<ProbedTarget> target, Ec2Needs needs, Consumer<List<String>> requireEc2) {
+    TargetCheck(
+            Checklist list,
+            String label,
+            Fact<ProbedTarget> target,
+            Ec2Needs needs,
+            Consumer<List<String>> requireEc2) {
         this.list = list;
         this.label = label;
         this.target = target;
@@ -49,7 +54,9 @@ public final class TargetCheck {
                 target,
                 found -> found.health().call(() -> found.client().health()),
                 all -> Finding.ok("members in service: "
-                        + all.stream().filter(member -> member.state() == MemberHealth.State.IN_SERVICE).count()
+                        + all.stream()
+                                .filter(member -> member.state() == MemberHealth.State.IN_SERVICE)
+                                .count()
                         + " of " + all.size()));
         requireEc2.accept(needs.health());
         return members;
@@ -61,7 +68,8 @@ public final class TargetCheck {
             LoadBalancer client = pair.target().client();
             Member member = client.member(pair.other());
             MemberHealth health = pair.target().health().call(() -> client.health(member));
-            return Finding.ok("can be read; " + member.id() + " is " + health.state().words());
+            return Finding.ok(
+                    "can be read; " + member.id() + " is " + health.state().words());
         });
         requireEc2.accept(needs.health());
         return this;
@@ -75,7 +83,8 @@ public final class TargetCheck {
 
     /** Checks the listener for a tool that must describe the load balancer. A missing listener is only a warning. */
     public TargetCheck description() {
-        list.add(label + " listener", target, found -> PlacementChecks.listener(found).orWarning("they can still be registered"));
+        list.add(label + " listener", target, found -> PlacementChecks.listener(found)
+                .orWarning("they can still be registered"));
         requireEc2.accept(needs.listing());
         return this;
     }
@@ -87,19 +96,24 @@ public final class TargetCheck {
      */
     public TargetCheck placement(Optional<InstanceMetadataClient> metadata) {
         Finding elsewhere = Finding.notChecked("the member is named explicitly, so it may not be this host");
-        addOptional("VPC", found -> metadata.map(own -> PlacementChecks.vpc(found, own)).orElse(elsewhere));
-        addOptional("zone", found -> metadata.map(own -> PlacementChecks.zone(found, own)).orElse(elsewhere));
+        addOptional("VPC", found -> metadata.map(own -> PlacementChecks.vpc(found, own))
+                .orElse(elsewhere));
+        addOptional("zone", found -> metadata.map(own -> PlacementChecks.zone(found, own))
+                .orElse(elsewhere));
         return this;
     }
 
     /** Tests the permissions to register and to deregister. */
     public TargetCheck writes() {
         // A denial must not make the registration's row "not checked", so the finding itself is the fact.
-        Fact<Optional<Finding>> deregistration = list.find(label + " deregister", target, WriteProbes::deregister, finding -> finding).optional();
+        Fact<Optional<Finding>> deregistration = list.find(
+                        label + " deregister", target, WriteProbes::deregister, finding -> finding)
+                .optional();
         list.add(
                 label + " register",
                 target.and(deregistration, Pair::new),
-                pair -> WriteProbes.register(pair.target(), pair.other().orElseGet(() -> Finding.notChecked("it failed"))));
+                pair -> WriteProbes.register(
+                        pair.target(), pair.other().orElseGet(() -> Finding.notChecked("it failed"))));
         requireEc2.accept(needs.registration());
         return this;
     }

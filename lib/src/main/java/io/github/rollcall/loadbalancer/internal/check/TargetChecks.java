@@ -23,9 +23,15 @@ public final class TargetChecks {
     private static final Ec2Needs CLASSIC = new Ec2Needs(
             List.of("DescribeClassicLinkInstances", "DescribeInstances"),
             List.of("DescribeSecurityGroups"),
-            List.of("DescribeAccountAttributes", "DescribeClassicLinkInstances", "DescribeInstances", "DescribeVpcClassicLink"));
+            List.of(
+                    "DescribeAccountAttributes",
+                    "DescribeClassicLinkInstances",
+                    "DescribeInstances",
+                    "DescribeVpcClassicLink"));
     private static final Ec2Needs GROUP = new Ec2Needs(
-            List.of(), List.of(), List.of("DescribeInstances", "DescribeInternetGateways", "DescribeSubnets", "DescribeVpcs"));
+            List.of(),
+            List.of(),
+            List.of("DescribeInstances", "DescribeInternetGateways", "DescribeSubnets", "DescribeVpcs"));
 
     private final Checklist list;
     private final Fact<AwsClients> aws;
@@ -68,27 +74,36 @@ public final class TargetChecks {
         Fact<AwsClients> allowed = aws.after(list.find(
                         "list load balancers",
                         aws,
-                        clients -> balancers.call(() -> clients.client(ElasticLoadBalancingClient.builder()).describeLoadBalancers(r -> r.pageSize(1))),
+                        clients -> balancers.call(() -> clients.client(ElasticLoadBalancingClient.builder())
+                                .describeLoadBalancers(r -> r.pageSize(1))),
                         page -> balancers.allowed()))
                 .after(list.find(
                         "list target groups",
                         aws,
-                        clients -> groups.call(() -> clients.client(ElasticLoadBalancingV2Client.builder()).describeTargetGroups(r -> r.pageSize(1))),
+                        clients -> groups.call(() -> clients.client(ElasticLoadBalancingV2Client.builder())
+                                .describeTargetGroups(r -> r.pageSize(1))),
                         page -> groups.allowed()));
         requireEc2(Optional.empty(), CLASSIC.listing());
         return allowed;
     }
 
     private TargetCheck find(
-            String label, Optional<String> region, Ec2Needs needs, BiFunction<AwsClients, String, ProbedTarget> lookup) {
+            String label,
+            Optional<String> region,
+            Ec2Needs needs,
+            BiFunction<AwsClients, String, ProbedTarget> lookup) {
         Fact<ProbedTarget> target = list.find(
-                label, aws, clients -> lookup.apply(clients, region.orElseGet(clients::region)), found -> Finding.ok(found.summary()));
+                label,
+                aws,
+                clients -> lookup.apply(clients, region.orElseGet(clients::region)),
+                found -> Finding.ok(found.summary()));
         return new TargetCheck(list, label, target, needs, operations -> requireEc2(region, operations));
     }
 
     private void requireEc2(Optional<String> region, List<String> operations) {
         for (String operation : operations) {
-            String name = "ec2:" + operation + region.map(where -> " in " + where).orElse("");
+            String name =
+                    "ec2:" + operation + region.map(where -> " in " + where).orElse("");
             if (ec2Rows.add(name)) {
                 list.add(name, aws, clients -> Ec2DryRun.probe(clients, region.orElseGet(clients::region), operation));
             }

@@ -56,6 +56,7 @@ final class WriteProbes {
 
     private static boolean isAboutNobody(RollcallException error) {
         return AwsErrors.isAboutMembers(error)
-                || (AwsErrors.code(error).equals("ValidationError") && error.problem().contains(NOBODY));
+                || (AwsErrors.code(error).equals("ValidationError")
+                        && error.problem().contains(NOBODY));
     }
 }

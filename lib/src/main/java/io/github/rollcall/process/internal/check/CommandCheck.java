@@ -21,18 +21,23 @@ public final class CommandCheck {
         Stream<String> folders = name.contains("/") ? Stream.of("") : Stream.of(path.split(":", -1));
         List<Path> found;
         try {
-            found = folders.map(folder -> Path.of(folder, name)).filter(Files::exists).toList();
+            found = folders.map(folder -> Path.of(folder, name))
+                    .filter(Files::exists)
+                    .toList();
         } catch (InvalidPathException e) {
             return Finding.notChecked("the name or PATH is not valid in this locale");
         }
         if (found.isEmpty()) {
             return Finding.failed(
-                    ExitCode.CONFIG, Printable.quote(name) + ": no such command", "install it, or give its absolute path");
+                    ExitCode.CONFIG,
+                    Printable.quote(name) + ": no such command",
+                    "install it, or give its absolute path");
         }
         return found.stream()
                 .filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
                 .findFirst()
                 .map(file -> Finding.ok(file + " is executable"))
-                .orElseGet(() -> Finding.failed(ExitCode.CONFIG, found.get(0) + " is not executable", "check its type and permissions"));
+                .orElseGet(() -> Finding.failed(
+                        ExitCode.CONFIG, found.get(0) + " is not executable", "check its type and permissions"));
     }
 }
