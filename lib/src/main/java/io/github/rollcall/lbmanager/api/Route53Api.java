@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
@@ -93,7 +94,7 @@ final class Route53Api implements DnsApi {
         if (domains.size() <= pageCounts.getOrDefault(zone, 1)) {
             return domains.stream()
                     .map(domain -> AwsErrors.translate(() -> client.listResourceRecordSets(
-                            r -> r.hostedZoneId(zone).startRecordName(domain).maxItems(Route53Reads.SETS_OF_ONE_NAME))))
+                            r -> SingleAttempt.ifRequested(r).hostedZoneId(zone).startRecordName(domain).maxItems(Route53Reads.SETS_OF_ONE_NAME))))
                     .flatMap(response -> response.resourceRecordSets().stream())
                     .toList();
         }

@@ -1,5 +1,6 @@
 package io.github.rollcall.lbmanager.api;
 
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -34,7 +35,7 @@ final class TargetGroupApi implements LoadBalancerApi {
         this.client = client;
         lookup = new BulkDescribe<>(
                 names -> client.describeTargetGroupsPaginator(
-                                r -> r.names(names).pageSize(names == null ? BulkDescribe.PAGE : null))
+                                r -> SingleAttempt.ifRequested(r).names(names).pageSize(names == null ? BulkDescribe.PAGE : null))
                         .targetGroups(),
                 TargetGroup::targetGroupName);
     }

@@ -45,7 +45,7 @@ public final class LoadBalancerReconciler {
 
     private static final Optional<Duration> AWAIT_WATCH = Optional.of(Duration.ofSeconds(1));
     private static final Duration FIRST_SWITCH_POLL = Duration.ofMillis(250);
-    private static final Duration LONGEST_SWITCH_POLL = Duration.ofSeconds(5);
+    private static final Duration LONGEST_SWITCH_POLL = Duration.ofSeconds(15);
 
     private final KeyIndex keys;
     private final Planner planner;

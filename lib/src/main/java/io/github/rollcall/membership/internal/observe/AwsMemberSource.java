@@ -2,6 +2,7 @@ package io.github.rollcall.membership.internal.observe;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
@@ -44,7 +45,7 @@ public final class AwsMemberSource implements MemberSource {
         ElasticLoadBalancingV2Client client = targetGroups.computeIfAbsent(
                 key.region(), region -> aws.client(ElasticLoadBalancingV2Client.builder(), region));
         return ifFound(() -> {
-            List<TargetGroup> groups = AwsErrors.translate(() -> client.describeTargetGroups(r -> r.names(key.name())))
+            List<TargetGroup> groups = AwsErrors.translate(() -> client.describeTargetGroups(r -> SingleAttempt.ifRequested(r).names(key.name())))
                     .targetGroups();
             if (groups.isEmpty()) {
                 throw AwsErrors.foreign("an empty list of target groups");

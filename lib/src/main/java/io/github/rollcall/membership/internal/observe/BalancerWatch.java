@@ -1,6 +1,7 @@
 package io.github.rollcall.membership.internal.observe;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.membership.BalancerKey;
@@ -32,6 +33,7 @@ final class BalancerWatch {
     private final DnsChangeLog dnsChanges;
     private final MemberReader reader;
     private final LongSupplier nanoTime;
+    private final Polling polling;
     private final long start;
     private final Log log;
     private final OutageLog outage;
@@ -46,7 +48,8 @@ final class BalancerWatch {
     private Optional<Duration> drainTime = Optional.empty();
 
     BalancerWatch(
-            Goal goal, List<MemberKey> keys, MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime) {
+            Goal goal, List<MemberKey> keys, MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime, Polling polling) {
+        this.polling = polling;
         this.goal = goal;
         this.source = source;
         this.dnsChanges = dnsChanges;
@@ -65,13 +68,18 @@ final class BalancerWatch {
 
     Finding poll() {
         try {
-            Finding finding = observe();
+            Finding finding = polling.call(this::observe);
             outage.recovered();
             return finding;
         } catch (RollcallException e) {
             outage.failed(e, "retrying");
             return goal == Goal.DRAINED && AwsErrors.isDenied(e) ? withoutHealth(e) : new Finding.Failed(e);
         }
+    }
+
+    /** Returns the time between a poll and the next one. */
+    Duration pauseAfter(Finding finding) {
+        return finding instanceof Finding.NotBefore early ? early.remaining() : polling.nextPause();
     }
 
     private Finding observe() {

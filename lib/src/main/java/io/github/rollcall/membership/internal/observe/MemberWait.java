@@ -1,6 +1,6 @@
 package io.github.rollcall.membership.internal.observe;
 
-import io.github.rollcall.loadbalancer.HealthWaiter;
+import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.membership.MemberKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,9 +43,15 @@ public final class MemberWait {
     private final MemberSource source;
     private final DnsChangeLog dnsChanges;
     private final LongSupplier nanoTime;
+    private final DoubleSupplier jitter;
 
     /** Creates an object for any number of waits. It makes no request yet. */
     public MemberWait(MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime) {
+        this(source, dnsChanges, nanoTime, () -> ThreadLocalRandom.current().nextDouble());
+    }
+
+    MemberWait(MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime, DoubleSupplier jitter) {
+        this.jitter = jitter;
         this.source = source;
         this.dnsChanges = dnsChanges;
         this.nanoTime = nanoTime;
@@ -60,7 +68,7 @@ public final class MemberWait {
                 .collect(Collectors.groupingBy(MemberKey::balancer, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .map(some -> new Poller(new BalancerWatch(goal, some, source, dnsChanges, nanoTime)))
+                .map(some -> new Poller(new BalancerWatch(goal, some, source, dnsChanges, nanoTime, Polling.ofReads(jitter))))
                 .collect(Collectors.toCollection(ArrayList::new));
         Outcome outcome = new Outcome.Observed();
         while (!pending.isEmpty()) {
@@ -80,7 +88,7 @@ public final class MemberWait {
             } else if (now.compareTo(timeout) >= 0) {
                 return new Outcome.TimedOut(next.watch.key() + ": " + reason(finding));
             } else {
-                next.schedule(finding, now);
+                next.due = now.plus(next.watch.pauseAfter(finding));
             }
         }
         return outcome;
@@ -100,15 +108,8 @@ public final class MemberWait {
         /** The time of the next poll, counted from the start of the wait. */
         Duration due = Duration.ZERO;
 
-        private Duration interval = Duration.ofMillis(250);
-
         Poller(BalancerWatch watch) {
             this.watch = watch;
-        }
-
-        void schedule(Finding finding, Duration now) {
-            interval = HealthWaiter.longer(interval);
-            due = now.plus(finding instanceof Finding.NotBefore early ? early.remaining() : interval);
         }
     }
 }

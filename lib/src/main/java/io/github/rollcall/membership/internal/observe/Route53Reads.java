@@ -1,6 +1,7 @@
 package io.github.rollcall.membership.internal.observe;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
@@ -37,7 +38,7 @@ public final class Route53Reads {
     /** Returns true if a change has reached all name servers. */
     public static boolean isInSync(Route53Client client, String changeId) {
         try {
-            ChangeInfo change = AwsErrors.translate(() -> client.getChange(r -> r.id(changeId)))
+            ChangeInfo change = AwsErrors.translate(() -> client.getChange(r -> SingleAttempt.ifRequested(r).id(changeId)))
                     .changeInfo();
             return change != null && change.status() == ChangeStatus.INSYNC;
         } catch (RollcallException e) {
@@ -51,7 +52,7 @@ public final class Route53Reads {
 
     static Set<Member> addresses(Route53Client client, String zone, String domain) {
         return AwsErrors.translate(() -> client.listResourceRecordSets(
-                        r -> r.hostedZoneId(zone).startRecordName(domain).maxItems(SETS_OF_ONE_NAME)))
+                        r -> SingleAttempt.ifRequested(r).hostedZoneId(zone).startRecordName(domain).maxItems(SETS_OF_ONE_NAME)))
                 .resourceRecordSets()
                 .stream()
                 .filter(set ->

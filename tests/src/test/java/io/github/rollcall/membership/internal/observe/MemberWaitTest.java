@@ -1,0 +1,167 @@
+package io.github.rollcall.membership.internal.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.observe.MemberWait.Outcome;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.route53.Route53Client;
+import software.amazon.awssdk.services.route53.model.ChangeAction;
+import software.amazon.awssdk.services.route53.model.ResourceRecord;
+
+/** Waits against the strict AWS on a simulated clock. */
+class MemberWaitTest {
+    private static final String TARGET = "alb/us-east-1/api/multiple/i-1";
+    private static final String ADDRESS = "route53/eu-west-1/Z1/www.example.com/multiple/10.0.0.1";
+    private static final String HEALTH = "DescribeTargetHealth";
+    private static final Member ONE = new Member("i-1", null);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private final Simulation time = new Simulation(40);
+    private final StrictAws aws = new StrictAws(time);
+    private final Balancer api = aws.targetGroup("api").deregistrationDelay(seconds(25));
+    private final Map<String, String> changeIds = new HashMap<>();
+
+    private static Duration seconds(int count) {
+        return Duration.ofSeconds(count);
+    }
+
+    private Outcome until(Goal goal, String... keys) {
+        DnsChangeLog log = (kind, name) -> Optional.ofNullable(changeIds.get(kind + " " + name));
+        return new MemberWait(new AwsMemberSource(aws.clients("host", 2)), log, time::nanoTime, time.random()::nextDouble)
+                .until(goal, Stream.of(keys).map(MemberKey::parse).toList(), TIMEOUT, delay -> {
+                    time.sleep(delay);
+                    return true;
+                });
+    }
+
+    private String changeAddress(ChangeAction action) {
+        return aws.client(Route53Client.class)
+                .changeResourceRecordSets(r -> r.hostedZoneId("Z1")
+                        .changeBatch(b -> b.changes(c -> c.action(action)
+                                .resourceRecordSet(set -> set.name("www.example.com")
+                                        .type("A")
+                                        .ttl(60L)
+                                        .resourceRecords(ResourceRecord.builder().value("10.0.0.1").build())))))
+                .changeInfo()
+                .id()
+                .replace("/change/", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ExpiredToken", "Throttling", "ServiceUnavailable", "ValidationError"})
+    void anErrorNeverEndsADrain(String code) {
+        api.with("i-1");
+        aws.fail(StrictAws.ANY, code, seconds(100));
+        time.after(seconds(150), () -> api.deregister(ONE));
+
+        assertThat(until(Goal.DRAINED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(time.elapsed()).isBetween(seconds(175), seconds(250));
+    }
+
+    @Test
+    void anUnhealthyOrUnusedMemberIsNotDrainedWhileRegistered() {
+        aws.classic("web").with("i-1").failHealthChecks("i-1");
+        api.with("i-1").withoutListener();
+
+        String log = InProcess.logOf(() -> {
+            assertThat(until(Goal.DRAINED, "elb/us-east-1/web/multiple/i-1")).isInstanceOf(Outcome.TimedOut.class);
+            assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.TimedOut.class);
+        });
+
+        assertThat(log.lines()).filteredOn(line -> line.contains("i-1 is still registered")).hasSize(2);
+    }
+
+    @Test
+    void aReadThatPredatesTheRegistrationIsNotADrain() {
+        aws.lag(seconds(4));
+        api.register(ONE);
+        time.after(seconds(2), () -> api.deregister(ONE));
+
+        assertThat(until(Goal.DRAINED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(api.state(ONE)).isEqualTo(Balancer.State.ABSENT);
+    }
+
+    @Test
+    void everyMemberOfEveryLoadBalancerMustDrain() {
+        Member first = new Member("i-1", 81);
+        Member second = new Member("i-1", 82);
+        api.register(first).register(second).deregister(first);
+        aws.classic("web").with("i-1").deregistrationDelay(seconds(40)).deregister(ONE);
+        time.after(seconds(60), () -> api.deregister(second));
+
+        Outcome outcome = until(
+                Goal.DRAINED, TARGET + ":81", TARGET + ":82", "elb/us-east-1/web/multiple/i-1", "alb/us-east-1/gone/multiple/i-1");
+
+        assertThat(outcome).isEqualTo(new Outcome.Observed());
+        assertThat(time.elapsed()).isBetween(seconds(85), seconds(105));
+    }
+
+    @Test
+    void deniedHealthFallsBackToTheDeregistrationDelay() {
+        api.with("i-1").deregister(ONE);
+        aws.deny(HEALTH);
+
+        assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.Presumed.class);
+        assertThat(time.elapsed()).isEqualTo(seconds(35));
+
+        aws.deny("DescribeTargetGroupAttributes");
+        assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.TimedOut.class);
+        assertThat(until(Goal.IN_SERVICE, TARGET)).isInstanceOf(Outcome.TimedOut.class);
+    }
+
+    @Test
+    void anUnusedTargetIsNotInService() {
+        api.with("i-1").inDisabledZone("i-1");
+        time.after(seconds(100), () -> api.passHealthChecks("i-1"));
+
+        assertThat(until(Goal.IN_SERVICE_OR_UNUSED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(time.elapsed()).isLessThan(seconds(100));
+        assertThat(until(Goal.IN_SERVICE, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(time.elapsed()).isGreaterThanOrEqualTo(seconds(100));
+    }
+
+    @Test
+    void aRemovalFromRoute53WaitsForItsOwnChange() {
+        String name = "route53/us-east-1/Z1/www.example.com";
+        aws.zone("Z1").pendingFor(seconds(200));
+        changeIds.put("ADDITION " + name, changeAddress(ChangeAction.UPSERT));
+        assertThat(until(Goal.IN_SERVICE, ADDRESS)).isEqualTo(new Outcome.Observed());
+        assertThat(aws.zone("Z1").served("www.example.com")).isNotEmpty();
+
+        changeIds.put("REMOVAL " + name, changeAddress(ChangeAction.DELETE));
+        assertThat(until(Goal.DRAINED, ADDRESS)).isEqualTo(new Outcome.Observed());
+        assertThat(aws.zone("Z1").served("www.example.com")).isEmpty();
+
+        changeIds.remove("REMOVAL " + name);
+        Duration before = time.elapsed();
+        assertThat(until(Goal.DRAINED, ADDRESS)).isInstanceOf(Outcome.Presumed.class);
+        assertThat(time.elapsed().minus(before)).isGreaterThan(Propagation.USUAL_TIME);
+    }
+
+    @Test
+    void aLongWaitCostsFewCallsAndFewerWhileAwsThrottles() {
+        api.with("i-1");
+        until(Goal.DRAINED, TARGET);
+        int calm = aws.calls(StrictAws.ANY).size();
+        aws.throttle(HEALTH, TIMEOUT.multipliedBy(2));
+        until(Goal.DRAINED, TARGET);
+        int throttled = aws.calls(StrictAws.ANY).size() - calm;
+
+        System.out.println("calls in 10 minutes: " + calm + ", and " + throttled + " while throttled");
+        assertThat(calm).isLessThanOrEqualTo(55);
+        assertThat(throttled).isLessThanOrEqualTo(20);
+    }
+}
