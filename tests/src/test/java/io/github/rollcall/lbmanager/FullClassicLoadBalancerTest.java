@@ -3,9 +3,10 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
-import io.github.rollcall.harness.StandInElb;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
+import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -14,11 +15,12 @@ import org.junit.jupiter.api.Test;
 class FullClassicLoadBalancerTest extends LbManagerFixture {
     private static final String WEB = "elb/us-east-1/web/multiple";
 
-    private final StandInElb elb = StandInElb.start();
+    private final StrictAws account = StrictAws.inRealTime().withoutLimits();
+    private final Balancer elb = account.classic("web").deregistrationDelay(Duration.ZERO).quota(2_000);
 
     @AfterEach
     void stopStandIn() {
-        elb.close();
+        account.close();
     }
 
     private static List<String> instances(int from, int to) {
@@ -32,9 +34,9 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
     private InProcess.Run replace(int count, String... options) {
         for (String operation : List.of(
                 "DescribeLoadBalancers", "RegisterInstancesWithLoadBalancer", "DeregisterInstancesFromLoadBalancer")) {
-            aws.route(operation, elb.url());
+            aws.route(operation, account.url());
         }
-        elb.make(List.of("web"), Set.copyOf(instances(0, 1_000)));
+        elb.with(instances(0, 1_000).toArray(String[]::new));
         put(WEB, instances(count, 1_000 + count));
         return lbmanager("--once").args(options).run();
     }
@@ -47,7 +49,7 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.err()).containsSubsequence("deregistered=i-00000000", " registered=i-000003e8");
-        assertThat(elb.size("web")).isEqualTo(1_000);
+        assertThat(elb.registered().size()).isEqualTo(1_000);
     }
 
     @Test
@@ -65,7 +67,7 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
         assertThat(run.err()).contains("the load balancer is probably full").contains("--min-members");
-        assertThat(elb.has("web", "i-00000000")).isTrue();
+        assertThat(elb.state("i-00000000").isRegistered()).isTrue();
     }
 
     @Test
@@ -78,6 +80,6 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
         assertThat(run.err().lines().filter(line -> line.contains(": changed ")))
                 .filteredOn(line -> line.contains("deregistered="))
                 .hasSizeGreaterThan(1);
-        assertThat(instances(1_000, 2_000)).allMatch(id -> elb.has("web", id));
+        assertThat(instances(1_000, 2_000)).allMatch(id -> elb.state(id).isRegistered());
     }
 }
