@@ -109,7 +109,7 @@ public final class ManagerService implements Monitored {
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 desired, planner, this::holdReason, store, apis::of, history, threads::nanoTime);
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
-        activation = new Activation(loop, watcher, this::loadRecords, this::activated, threads);
+        activation = new Activation(loop, watcher::catchUp, this::loadRecords, this::activated, threads);
         stepDown = new StepDownPolicy(resync);
         status = new ManagerStatus(loop, desired, new HealthCache(apis::of, resync, threads, clock), history);
         metrics = new ManagerMetrics(loop, desired, watcher, aws);

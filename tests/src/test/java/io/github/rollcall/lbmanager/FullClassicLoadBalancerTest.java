@@ -16,7 +16,8 @@ class FullClassicLoadBalancerTest extends LbManagerFixture {
     private static final String WEB = "elb/us-east-1/web/multiple";
 
     private final StrictAws account = StrictAws.inRealTime().withoutLimits();
-    private final Balancer elb = account.classic("web").deregistrationDelay(Duration.ZERO).quota(2_000);
+    private final Balancer elb =
+            account.classic("web").deregistrationDelay(Duration.ZERO).quota(2_000);
 
     @AfterEach
     void stopStandIn() {

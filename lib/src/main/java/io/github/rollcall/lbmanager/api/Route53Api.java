@@ -93,8 +93,11 @@ final class Route53Api implements DnsApi {
     private List<ResourceRecordSet> list(String zone, Set<String> domains) {
         if (domains.size() <= pageCounts.getOrDefault(zone, 1)) {
             return domains.stream()
-                    .map(domain -> AwsErrors.translate(() -> client.listResourceRecordSets(
-                            r -> SingleAttempt.ifRequested(r).hostedZoneId(zone).startRecordName(domain).maxItems(Route53Reads.SETS_OF_ONE_NAME))))
+                    .map(domain ->
+                            AwsErrors.translate(() -> client.listResourceRecordSets(r -> SingleAttempt.ifRequested(r)
+                                    .hostedZoneId(zone)
+                                    .startRecordName(domain)
+                                    .maxItems(Route53Reads.SETS_OF_ONE_NAME))))
                     .flatMap(response -> response.resourceRecordSets().stream())
                     .toList();
         }

@@ -34,8 +34,9 @@ final class TargetGroupApi implements LoadBalancerApi {
     TargetGroupApi(ElasticLoadBalancingV2Client client) {
         this.client = client;
         lookup = new BulkDescribe<>(
-                names -> client.describeTargetGroupsPaginator(
-                                r -> SingleAttempt.ifRequested(r).names(names).pageSize(names == null ? BulkDescribe.PAGE : null))
+                names -> client.describeTargetGroupsPaginator(r -> SingleAttempt.ifRequested(r)
+                                .names(names)
+                                .pageSize(names == null ? BulkDescribe.PAGE : null))
                         .targetGroups(),
                 TargetGroup::targetGroupName);
     }

@@ -1,6 +1,5 @@
 package io.github.rollcall.lbmanager.internal.leadership;
 
-import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
 import io.github.rollcall.loadbalancer.Member;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,7 +27,7 @@ public final class Activation implements Leadership.Listener {
     private static final class Attempt {}
 
     private final ReconcileLoop loop;
-    private final PrefixWatcher watcher;
+    private final Consumer<Runnable> catchUp;
     private final Supplier<Map<LoadBalancerId, Set<Member>>> records;
     private final Runnable onActive;
     private final ReconcileQueue<Attempt> attempts;
@@ -39,17 +39,18 @@ public final class Activation implements Leadership.Listener {
     /**
      * Creates an activation that waits for an election.
      *
+     * @param catchUp runs an action once the watch has all current keys
      * @param records loads the managed load balancers from etcd. It may block and throw a {@link RollcallException}.
      * @param onActive runs each time the loop has been resumed
      */
     public Activation(
             ReconcileLoop loop,
-            PrefixWatcher watcher,
+            Consumer<Runnable> catchUp,
             Supplier<Map<LoadBalancerId, Set<Member>>> records,
             Runnable onActive,
             ReconcileQueue.Scheduler scheduler) {
         this.loop = loop;
-        this.watcher = watcher;
+        this.catchUp = catchUp;
         this.records = records;
         this.onActive = onActive;
         attempts = new ReconcileQueue<>(1, attempt -> "", this::activate, scheduler);
@@ -60,7 +61,7 @@ public final class Activation implements Leadership.Listener {
         loop.pause();
         Attempt attempt = new Attempt();
         current = Optional.of(attempt);
-        watcher.catchUp(() -> attempts.add(attempt));
+        catchUp.accept(() -> attempts.add(attempt));
     }
 
     @Override
@@ -88,7 +89,7 @@ public final class Activation implements Leadership.Listener {
                 return Optional.empty();
             }
             outage.failed(e);
-            return Optional.of(RetryPolicies.SERVICE.delay(outage.failures()));
+            return Optional.of(loop.backoff().delay(RetryPolicies.SERVICE, outage.failures()));
         }
     }
 

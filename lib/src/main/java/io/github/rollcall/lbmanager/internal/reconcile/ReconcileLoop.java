@@ -47,6 +47,7 @@ public final class ReconcileLoop {
     private final Function<LoadBalancerId, LoadBalancerApi> apis;
     private final ChangeHistory history;
     private final InstantSource clock;
+    private final Backoff backoff;
 
     private final ConcurrentMap<LoadBalancerId, LoadBalancerState> states = new ConcurrentHashMap<>();
     private final ReconcileQueue<LoadBalancerId> reconciliations;
@@ -57,6 +58,11 @@ public final class ReconcileLoop {
 
     private volatile Mode mode = Mode.PAUSED;
     private volatile Instant lastRead = Instant.EPOCH;
+
+    /** Draws the random delay after a number of consecutive failures. */
+    public interface Backoff {
+        Duration delay(RetryPolicies policy, int failures);
+    }
 
     private enum Mode {
         PAUSED,
@@ -72,6 +78,20 @@ public final class ReconcileLoop {
             int concurrency,
             ReconcileQueue.Scheduler scheduler,
             InstantSource clock) {
+        this(desired, reconciler, apis, history, concurrency, scheduler, clock, RetryPolicies::delay);
+    }
+
+    /** Creates a loop whose delays come from another source of randomness. */
+    public ReconcileLoop(
+            KeyIndex desired,
+            LoadBalancerReconciler reconciler,
+            Function<LoadBalancerId, LoadBalancerApi> apis,
+            ChangeHistory history,
+            int concurrency,
+            ReconcileQueue.Scheduler scheduler,
+            InstantSource clock,
+            Backoff backoff) {
+        this.backoff = backoff;
         this.desired = desired;
         this.reconciler = reconciler;
         this.apis = apis;
@@ -165,6 +185,10 @@ public final class ReconcileLoop {
 
     // --- views
 
+    public Backoff backoff() {
+        return backoff;
+    }
+
     public boolean isActive() {
         return mode == Mode.ACTIVE;
     }
@@ -234,7 +258,7 @@ public final class ReconcileLoop {
         if (!state.snapshot().failure().map(Throwable::getMessage).equals(Optional.ofNullable(cause.getMessage()))) {
             history.add(state.id().toString(), "reconcile", cause.getMessage());
         }
-        Duration delay = (cause.isTransient() ? RetryPolicies.SERVICE : REJECTED).delay(state.failed(cause));
+        Duration delay = backoff.delay(cause.isTransient() ? RetryPolicies.SERVICE : REJECTED, state.failed(cause));
         state.retryScheduled(delay);
         return delay;
     }
@@ -265,7 +289,7 @@ public final class ReconcileLoop {
         } catch (RollcallException e) {
             pending.values().forEach(read -> read.state().readFailed());
             outage.failed(e);
-            return Optional.of(RetryPolicies.SERVICE.delay(outage.failures()));
+            return Optional.of(backoff.delay(RetryPolicies.SERVICE, outage.failures()));
         }
     }
 

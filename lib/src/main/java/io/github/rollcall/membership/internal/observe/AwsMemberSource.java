@@ -45,7 +45,8 @@ public final class AwsMemberSource implements MemberSource {
         ElasticLoadBalancingV2Client client = targetGroups.computeIfAbsent(
                 key.region(), region -> aws.client(ElasticLoadBalancingV2Client.builder(), region));
         return ifFound(() -> {
-            List<TargetGroup> groups = AwsErrors.translate(() -> client.describeTargetGroups(r -> SingleAttempt.ifRequested(r).names(key.name())))
+            List<TargetGroup> groups = AwsErrors.translate(() -> client.describeTargetGroups(
+                            r -> SingleAttempt.ifRequested(r).names(key.name())))
                     .targetGroups();
             if (groups.isEmpty()) {
                 throw AwsErrors.foreign("an empty list of target groups");

@@ -48,7 +48,12 @@ final class BalancerWatch {
     private Optional<Duration> drainTime = Optional.empty();
 
     BalancerWatch(
-            Goal goal, List<MemberKey> keys, MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime, Polling polling) {
+            Goal goal,
+            List<MemberKey> keys,
+            MemberSource source,
+            DnsChangeLog dnsChanges,
+            LongSupplier nanoTime,
+            Polling polling) {
         this.polling = polling;
         this.goal = goal;
         this.source = source;

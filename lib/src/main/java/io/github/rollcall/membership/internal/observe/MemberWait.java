@@ -68,7 +68,8 @@ public final class MemberWait {
                 .collect(Collectors.groupingBy(MemberKey::balancer, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .map(some -> new Poller(new BalancerWatch(goal, some, source, dnsChanges, nanoTime, Polling.ofReads(jitter))))
+                .map(some -> new Poller(
+                        new BalancerWatch(goal, some, source, dnsChanges, nanoTime, Polling.ofReads(jitter))))
                 .collect(Collectors.toCollection(ArrayList::new));
         Outcome outcome = new Outcome.Observed();
         while (!pending.isEmpty()) {

@@ -38,7 +38,8 @@ public final class Route53Reads {
     /** Returns true if a change has reached all name servers. */
     public static boolean isInSync(Route53Client client, String changeId) {
         try {
-            ChangeInfo change = AwsErrors.translate(() -> client.getChange(r -> SingleAttempt.ifRequested(r).id(changeId)))
+            ChangeInfo change = AwsErrors.translate(() ->
+                            client.getChange(r -> SingleAttempt.ifRequested(r).id(changeId)))
                     .changeInfo();
             return change != null && change.status() == ChangeStatus.INSYNC;
         } catch (RollcallException e) {
@@ -51,8 +52,10 @@ public final class Route53Reads {
     }
 
     static Set<Member> addresses(Route53Client client, String zone, String domain) {
-        return AwsErrors.translate(() -> client.listResourceRecordSets(
-                        r -> SingleAttempt.ifRequested(r).hostedZoneId(zone).startRecordName(domain).maxItems(SETS_OF_ONE_NAME)))
+        return AwsErrors.translate(() -> client.listResourceRecordSets(r -> SingleAttempt.ifRequested(r)
+                        .hostedZoneId(zone)
+                        .startRecordName(domain)
+                        .maxItems(SETS_OF_ONE_NAME)))
                 .resourceRecordSets()
                 .stream()
                 .filter(set ->

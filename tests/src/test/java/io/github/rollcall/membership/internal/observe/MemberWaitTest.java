@@ -40,7 +40,8 @@ class MemberWaitTest {
 
     private Outcome until(Goal goal, String... keys) {
         DnsChangeLog log = (kind, name) -> Optional.ofNullable(changeIds.get(kind + " " + name));
-        return new MemberWait(new AwsMemberSource(aws.clients("host", 2)), log, time::nanoTime, time.random()::nextDouble)
+        return new MemberWait(
+                        new AwsMemberSource(aws.clients("host", 2)), log, time::nanoTime, time.random()::nextDouble)
                 .until(goal, Stream.of(keys).map(MemberKey::parse).toList(), TIMEOUT, delay -> {
                     time.sleep(delay);
                     return true;
@@ -50,11 +51,13 @@ class MemberWaitTest {
     private String changeAddress(ChangeAction action) {
         return aws.client(Route53Client.class)
                 .changeResourceRecordSets(r -> r.hostedZoneId("Z1")
-                        .changeBatch(b -> b.changes(c -> c.action(action)
-                                .resourceRecordSet(set -> set.name("www.example.com")
+                        .changeBatch(b ->
+                                b.changes(c -> c.action(action).resourceRecordSet(set -> set.name("www.example.com")
                                         .type("A")
                                         .ttl(60L)
-                                        .resourceRecords(ResourceRecord.builder().value("10.0.0.1").build())))))
+                                        .resourceRecords(ResourceRecord.builder()
+                                                .value("10.0.0.1")
+                                                .build())))))
                 .changeInfo()
                 .id()
                 .replace("/change/", "");
@@ -81,7 +84,9 @@ class MemberWaitTest {
             assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.TimedOut.class);
         });
 
-        assertThat(log.lines()).filteredOn(line -> line.contains("i-1 is still registered")).hasSize(2);
+        assertThat(log.lines())
+                .filteredOn(line -> line.contains("i-1 is still registered"))
+                .hasSize(2);
     }
 
     @Test
@@ -103,7 +108,11 @@ class MemberWaitTest {
         time.after(seconds(60), () -> api.deregister(second));
 
         Outcome outcome = until(
-                Goal.DRAINED, TARGET + ":81", TARGET + ":82", "elb/us-east-1/web/multiple/i-1", "alb/us-east-1/gone/multiple/i-1");
+                Goal.DRAINED,
+                TARGET + ":81",
+                TARGET + ":82",
+                "elb/us-east-1/web/multiple/i-1",
+                "alb/us-east-1/gone/multiple/i-1");
 
         assertThat(outcome).isEqualTo(new Outcome.Observed());
         assertThat(time.elapsed()).isBetween(seconds(85), seconds(105));

@@ -1,0 +1,233 @@
+package io.github.rollcall.lbmanager.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.HostedZone;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.lbmanager.ChangeRules;
+import io.github.rollcall.lbmanager.api.Capacity;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.BalancerKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One seeded run of two replicas under random changes of keys and random faults. */
+final class Campaign implements AutoCloseable {
+    /** A key that is younger than this may have been written after lbmanager last read etcd for a removal. */
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(5);
+
+    private static final Duration RECOVERY = Duration.ofMinutes(3);
+
+    /**
+     * A load balancer.
+     *
+     * @param candidates the members that get keys, by the last segment of the key
+     * @param registered returns the true members in AWS
+     */
+    private record Subject(LoadBalancerId id, List<String> candidates, Supplier<Set<String>> registered) {
+        String folder() {
+            return id + "/multiple/";
+        }
+    }
+
+    private final Simulation time;
+    private final Random random;
+    private final StrictAws aws;
+    private final SimulatedEtcd etcd;
+    private final ChangeRules.Policy policy;
+    private final List<Subject> subjects = new ArrayList<>();
+    private final Map<LoadBalancerId, Set<String>> lastSeen = new HashMap<>();
+    private final List<Replica> replicas = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+    private int removals;
+
+    /** Creates load balancers of each of the three types. A domain name gets at most 400 members. */
+    Campaign(long seed, int perType, int members) {
+        time = new Simulation(seed);
+        random = time.random();
+        aws = new StrictAws(time).lag(Duration.ZERO, Duration.ofSeconds(8));
+        etcd = new SimulatedEtcd(time);
+        policy = seed % 2 == 0 ? ChangeRules.Policy.SYNC : ChangeRules.Policy.OWNED;
+        List<String> instances =
+                IntStream.range(0, members).mapToObj("i-%04x"::formatted).toList();
+        List<String> addresses = IntStream.range(0, Math.min(members, Capacity.RECORD_SET))
+                .mapToObj(i -> "10.0." + i / 200 + "." + (i % 200 + 1))
+                .toList();
+        for (int i = 0; i < perType; i++) {
+            Balancer classic = aws.classic("web" + i);
+            Balancer group = aws.targetGroup("api" + i);
+            HostedZone zone = aws.zone("Z" + i);
+            add("elb/us-east-1/web" + i, instances, () -> ids(classic.registered()));
+            add("alb/us-east-1/api" + i, instances, () -> ids(group.registered()));
+            add("route53/us-east-1/Z" + i + "/www.example.com", addresses, () -> zone.listed("www.example.com"));
+        }
+        aws.afterEachCall(call -> {
+            if (!call.operation().matches("(Describe|List|Get).*")) {
+                checkRules();
+            }
+        });
+        time.checkAtEveryStep(() -> {
+            if (!violations.isEmpty()) {
+                throw new AssertionError(
+                        "at " + time.elapsed() + " with the policy " + policy + ": " + violations.get(0));
+            }
+        });
+        replicas.add(newReplica());
+        replicas.add(newReplica());
+    }
+
+    private void add(String name, List<String> candidates, Supplier<Set<String>> registered) {
+        subjects.add(new Subject(LoadBalancerId.of(BalancerKey.parse(name + "/multiple")), candidates, registered));
+    }
+
+    private static Set<String> ids(Set<Member> members) {
+        return members.stream().map(Member::id).collect(Collectors.toSet());
+    }
+
+    private Replica newReplica() {
+        return new Replica(time, etcd, aws, policy, this::checkRules);
+    }
+
+    /** Runs after every change in AWS and of a record in etcd. Nothing else can break a rule. */
+    private void checkRules() {
+        for (Subject subject : subjects) {
+            Set<String> now = subject.registered().get();
+            for (String member : lastSeen.getOrDefault(subject.id(), Set.of())) {
+                if (!now.contains(member)) {
+                    removals++;
+                    SimulatedEtcd.Entry key = etcd.keys.get(subject.folder() + member);
+                    if (key != null && time.elapsed().minus(key.createdAt()).compareTo(IN_FLIGHT) > 0) {
+                        violations.add(subject.folder() + member + " was deregistered; its key exists since "
+                                + key.createdAt());
+                    }
+                }
+            }
+            lastSeen.put(subject.id(), now);
+            Set<Member> record = etcd.managed.get(subject.id());
+            boolean isRemovable = record == null
+                    ? now.isEmpty()
+                    : policy == ChangeRules.Policy.SYNC || ids(record).containsAll(now);
+            if (!isRemovable) {
+                violations.add(subject.id() + " has a member that no record in etcd covers, so it would stay for good");
+            }
+        }
+    }
+
+    /** Writes the keys of all members at once. */
+    void announceAll() {
+        subjects.forEach(subject -> subject.candidates().forEach(member -> etcd.put(subject.folder() + member)));
+    }
+
+    /** Deletes all keys at once. */
+    void withdrawAll() {
+        List.copyOf(etcd.keys.keySet()).forEach(etcd::delete);
+    }
+
+    /** Applies random events, some seconds apart. */
+    void disturb(int events) {
+        for (int i = 0; i < events; i++) {
+            if (random.nextInt(10) < 7) {
+                changeKeys();
+            } else {
+                injectFault();
+            }
+            time.sleep(Duration.ofMillis(random.nextInt(random.nextInt(8) == 0 ? 30_000 : 2_500)));
+        }
+    }
+
+    private void changeKeys() {
+        Subject subject = subjects.get(random.nextInt(subjects.size()));
+        int from = random.nextInt(subject.candidates().size());
+        int to = from + 1 + random.nextInt(subject.candidates().size() - from);
+        Consumer<String> change = random.nextBoolean() ? etcd::put : etcd::delete;
+        subject.candidates().subList(from, to).forEach(member -> change.accept(subject.folder() + member));
+    }
+
+    private void injectFault() {
+        Replica victim = etcd.leader()
+                .filter(replicas::contains)
+                .filter(any -> random.nextInt(4) > 0)
+                .orElseGet(() -> replicas.get(random.nextInt(replicas.size())));
+        Duration length = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 8_000 : 40_000));
+        switch (random.nextInt(6)) {
+            case 0 -> replace(victim, Replica::kill);
+            case 1 -> replace(victim, Replica::stop);
+            case 2 -> victim.partition(length);
+            case 3 -> aws.throttle(StrictAws.ANY, length);
+            case 4 -> aws.loseResponse(StrictAws.ANY, 1 + random.nextInt(3));
+            default -> {
+                // A removal is pending when the partition begins.
+                aws.throttle("DeregisterTargets", length);
+                time.after(length, () -> victim.partition(Duration.ofSeconds(2)));
+            }
+        }
+    }
+
+    private void replace(Replica victim, Consumer<Replica> end) {
+        end.accept(victim);
+        replicas.set(replicas.indexOf(victim), newReplica());
+    }
+
+    /** Returns the time until every load balancer has exactly the members of its keys. */
+    Duration converge() {
+        Duration start = time.elapsed();
+        while (!differing().isEmpty()) {
+            assertThat(time.elapsed().minus(start))
+                    .as("%s differ from their keys", differing())
+                    .isLessThan(RECOVERY);
+            time.sleep(Duration.ofSeconds(1));
+        }
+        return time.elapsed().minus(start);
+    }
+
+    /** Lets the faults end, and verifies that AWS and the records then match the keys. */
+    void recover() {
+        time.sleep(Duration.ofMinutes(1).plus(RECOVERY));
+        assertThat(differing()).as("load balancers that differ from their keys").isEmpty();
+        assertThat(etcd.managed.keySet())
+                .as("managed load balancers")
+                .containsExactlyInAnyOrderElementsOf(subjects.stream()
+                        .filter(subject -> !etcd.below(subject.folder()).isEmpty())
+                        .map(Subject::id)
+                        .toList());
+    }
+
+    private List<LoadBalancerId> differing() {
+        return subjects.stream()
+                .filter(subject -> !etcd.below(subject.folder())
+                        .keySet()
+                        .equals(subject.registered().get().stream()
+                                .map(subject.folder()::concat)
+                                .collect(Collectors.toSet())))
+                .map(Subject::id)
+                .toList();
+    }
+
+    int removals() {
+        return removals;
+    }
+
+    /** Returns every request to AWS so far. */
+    List<String> trace() {
+        return aws.calls(StrictAws.ANY).stream()
+                .map(call -> call.time() + " " + call.operation() + " " + call.error())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        time.close();
+    }
+}

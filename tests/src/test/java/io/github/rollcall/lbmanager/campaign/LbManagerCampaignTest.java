@@ -1,0 +1,77 @@
+package io.github.rollcall.lbmanager.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Tier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs two replicas against the strict AWS, with kill -9, etcd partitions, throttling, lost responses and reads that lag by up to
+ * 8 seconds. {@code -Drollcall.seed=N} replays one seed.
+ */
+@Tag(Tier.SLOW)
+class LbManagerCampaignTest {
+    private static LongStream seeds(int count) {
+        Long seed = Long.getLong("rollcall.seed");
+        return seed == null ? LongStream.range(0, count) : LongStream.of(seed);
+    }
+
+    private static void run(long seed, int perType, int members, Consumer<Campaign> script) {
+        InProcess.logOf(() -> {
+            try (Campaign campaign = new Campaign(seed, perType, members)) {
+                script.accept(campaign);
+            } catch (AssertionError e) {
+                throw new AssertionError("-Drollcall.seed=" + seed + ": " + e.getMessage(), e);
+            }
+        });
+    }
+
+    /** With two members per load balancer, the last key is deleted often. */
+    @Test
+    void membersFollowTheirKeysUnderFaults() {
+        seeds(Tier.size(20, 500))
+                .forEach(seed -> run(seed, 1, 2, campaign -> {
+                    campaign.disturb(200);
+                    campaign.recover();
+                    assertThat(campaign.removals()).isPositive();
+                }));
+    }
+
+    @Test
+    void aFleetJoinsAndLeavesAtOnce() {
+        seeds(2).forEach(seed -> run(seed, Tier.size(1, 10), 1_000, campaign -> {
+            campaign.announceAll();
+            Duration joined = campaign.converge();
+            campaign.disturb(Tier.size(30, 100));
+            campaign.announceAll();
+            campaign.recover();
+            int before = campaign.trace().size();
+            campaign.withdrawAll();
+            Duration left = campaign.converge();
+            System.out.printf(
+                    "joined in %s, left in %s with %d requests%n",
+                    joined, left, campaign.trace().size() - before);
+            campaign.recover();
+        }));
+    }
+
+    @Test
+    void aSeedReplaysItsRun() {
+        List<List<String>> traces = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            run(7, 1, 2, campaign -> {
+                campaign.disturb(100);
+                traces.add(campaign.trace());
+            });
+        }
+
+        assertThat(traces.get(0)).isNotEmpty().isEqualTo(traces.get(1));
+    }
+}

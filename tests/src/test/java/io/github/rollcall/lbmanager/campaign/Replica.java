@@ -1,0 +1,264 @@
+package io.github.rollcall.lbmanager.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.lbmanager.ChangeRules;
+import io.github.rollcall.lbmanager.DesiredMembers;
+import io.github.rollcall.lbmanager.api.LoadBalancerApi;
+import io.github.rollcall.lbmanager.api.LoadBalancerApis;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.leadership.Activation;
+import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerReconciler;
+import io.github.rollcall.lbmanager.internal.reconcile.ManagerRecords;
+import io.github.rollcall.lbmanager.internal.reconcile.Planner;
+import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.ReconcileQueue;
+import io.github.rollcall.tool.RetryPolicies;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * One process of {@code lbmanager --ha}. The key index, the activation, the loop, the planner and the AWS adapters are the real
+ * ones. The network, the watch and the election are simulated.
+ */
+final class Replica implements ReconcileQueue.Scheduler {
+    private static final Duration TTL = Duration.ofSeconds(15);
+    private static final Duration RESYNC = Duration.ofSeconds(60);
+    private static final int LONGEST_LATENCY_MILLIS = 200;
+
+    private final Simulation time;
+    private final Simulation.Host host;
+    private final SimulatedEtcd etcd;
+    private final Runnable checkRules;
+    private final KeyIndex keys = new KeyIndex(SimulatedEtcd.PATH);
+    private final ReconcileLoop loop;
+    private final Activation activation;
+    private int eventsSeen;
+    private boolean leads;
+    private Duration leaseEnd = Duration.ZERO;
+    private Duration reachableAt = Duration.ZERO;
+    private Duration watchesAt = Duration.ZERO;
+
+    Replica(Simulation time, SimulatedEtcd etcd, StrictAws aws, ChangeRules.Policy policy, Runnable checkRules) {
+        this.time = time;
+        this.etcd = etcd;
+        this.checkRules = checkRules;
+        host = time.host();
+        LoadBalancerApis real = new LoadBalancerApis(aws.clients("lbmanager", 0), 10, () -> {});
+        Function<LoadBalancerId, LoadBalancerApi> apis =
+                id -> RemoteApi.of(real.of(id), this::latency, this::requireLeader);
+        ChangeHistory history = new ChangeHistory();
+        Planner planner = new Planner(new ChangeRules(policy, 0, "100%", null, false), Optional.empty());
+        LoadBalancerReconciler reconciler =
+                new LoadBalancerReconciler(keys, planner, () -> null, new Records(), apis, history, time::nanoTime);
+        loop = new ReconcileLoop(keys, reconciler, apis, history, 16, this, host, this::backoff);
+        activation = new Activation(loop, this::catchUp, () -> request(() -> Map.copyOf(etcd.managed)), () -> {}, this);
+        host.repeat("election", Duration.ofSeconds(1), () -> always(this::campaign));
+        host.repeat("watch", Duration.ofMillis(250), () -> always(this::watch));
+        host.repeat("resync", RESYNC, () -> always(loop::resync));
+    }
+
+    private static boolean always(Runnable action) {
+        action.run();
+        return true;
+    }
+
+    private Duration backoff(RetryPolicies policy, int failures) {
+        long ceiling = Math.min(policy.most().toMillis(), policy.first().toMillis() << Math.min(failures - 1, 30));
+        return Duration.ofMillis(time.random().nextLong(ceiling + 1));
+    }
+
+    void kill() {
+        host.kill();
+    }
+
+    /** Ends the process and hands the leadership over at once, as SIGTERM does. */
+    void stop() {
+        kill();
+        if (isLeaderInEtcd()) {
+            etcd.lease(this, Duration.ZERO);
+        }
+    }
+
+    /** Cuts this replica off from etcd. The watch reconnects later than other requests. */
+    void partition(Duration length) {
+        reachableAt = time.elapsed().plus(length);
+        watchesAt = reachableAt.plusMillis(time.random().nextInt(20_000));
+    }
+
+    private boolean hasCome(Duration moment) {
+        return time.elapsed().compareTo(moment) >= 0;
+    }
+
+    private boolean isLeaderInEtcd() {
+        return etcd.leader().equals(Optional.of(this));
+    }
+
+    private void campaign() {
+        if (leads && hasCome(leaseEnd)) {
+            leads = false;
+            activation.deposed();
+        } else if (hasCome(reachableAt)
+                && (leads ? isLeaderInEtcd() : etcd.leader().isEmpty())) {
+            etcd.lease(this, TTL);
+            leaseEnd = time.elapsed().plus(TTL);
+            if (!leads) {
+                leads = true;
+                activation.elected();
+            }
+        }
+    }
+
+    private void watch() {
+        if (hasCome(watchesAt) && eventsSeen < etcd.history.size()) {
+            Map<String, Long> changes = new LinkedHashMap<>();
+            etcd.history
+                    .subList(eventsSeen, etcd.history.size())
+                    .forEach(event -> changes.put(SimulatedEtcd.PATH + "/" + event.key(), event.revision()));
+            eventsSeen = etcd.history.size();
+            loop.keysChanged(keys.apply(changes));
+        }
+    }
+
+    private void catchUp(Runnable action) {
+        host.repeat("catch-up", Duration.ofMillis(50), () -> {
+            if (!hasCome(watchesAt)) {
+                return true;
+            }
+            watch();
+            action.run();
+            return false;
+        });
+    }
+
+    private void latency() {
+        time.sleep(Duration.ofMillis(1L + time.random().nextInt(LONGEST_LATENCY_MILLIS)));
+    }
+
+    /** A partition can lose the request, or only its response. */
+    private <T> T request(Supplier<T> effect) {
+        requireEtcd();
+        T result = effect.get();
+        latency();
+        requireEtcd();
+        return result;
+    }
+
+    private void requireEtcd() {
+        if (!hasCome(reachableAt)) {
+            throw new RollcallException(ExitCode.UNAVAILABLE, "etcd is unreachable");
+        }
+    }
+
+    private void requireLeader() {
+        write(() -> {});
+    }
+
+    private void write(Runnable change) {
+        if (!request(() -> leads && isLeaderInEtcd() && always(change))) {
+            throw new RollcallException(ExitCode.TEMPORARY, "lost leadership");
+        }
+    }
+
+    @Override
+    public Executor atMost(int threads) {
+        return new Executor() {
+            private final Queue<Runnable> waiting = new ArrayDeque<>();
+            private int workers;
+
+            @Override
+            public void execute(Runnable task) {
+                waiting.add(task);
+                if (workers < threads) {
+                    workers++;
+                    host.start("worker", this::work);
+                }
+            }
+
+            private void work() {
+                while (!waiting.isEmpty()) {
+                    waiting.remove().run();
+                }
+                workers--;
+            }
+        };
+    }
+
+    @Override
+    public long nanoTime() {
+        return time.nanoTime();
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        host.repeat("alarm", delay, () -> !always(task));
+    }
+
+    private final class Records implements ManagerRecords {
+        @Override
+        public boolean isManaged(LoadBalancerId balancer) {
+            return request(() -> etcd.managed.containsKey(balancer));
+        }
+
+        @Override
+        public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
+            write(() -> {
+                etcd.managed.put(balancer, Set.copyOf(members));
+                checkRules.run();
+            });
+        }
+
+        @Override
+        public void removeManaged(LoadBalancerId balancer) {
+            write(() -> {
+                etcd.managed.remove(balancer);
+                checkRules.run();
+            });
+        }
+
+        @Override
+        public Map<String, Long> readKeys(String prefix) {
+            return request(() -> etcd.below(prefix).entrySet().stream()
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, entry -> entry.getValue().revision())));
+        }
+
+        @Override
+        public void deleteUnchanged(Collection<DesiredMembers.Key> stale) {
+            assertThat(stale).as("class multiple has no superseded keys").isEmpty();
+        }
+
+        @Override
+        public Optional<String> lastDnsAddition(LoadBalancerId name) {
+            throw new AssertionError("the campaign has no switch-over");
+        }
+
+        @Override
+        public void saveDnsChange(DnsChangeLog.Kind kind, LoadBalancerId name, String changeId) {
+            requireLeader();
+        }
+
+        @Override
+        public void removeDnsChange(DnsChangeLog.Kind kind, LoadBalancerId name) {
+            requireLeader();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.github.rollcall.lbmanager.campaign;
+
+import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.loadbalancer.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The content of etcd in a campaign: the keys, their history, lbmanager's records and the leader's lease. */
+final class SimulatedEtcd {
+    static final String PATH = "/lbManager";
+
+    /** A change of a key. The revision of a deletion is {@link PrefixWatcher#DELETED}. */
+    record Event(String key, long revision) {}
+
+    /** An existing key. */
+    record Entry(long revision, Duration createdAt) {}
+
+    /** The keys are relative to {@link #PATH}. */
+    final NavigableMap<String, Entry> keys = new TreeMap<>();
+
+    final List<Event> history = new ArrayList<>();
+    final Map<LoadBalancerId, Set<Member>> managed = new TreeMap<>();
+
+    private final Simulation time;
+    private Replica leader;
+    private Duration leaseEnd = Duration.ZERO;
+
+    SimulatedEtcd(Simulation time) {
+        this.time = time;
+    }
+
+    void put(String key) {
+        long revision = history.size() + 1L;
+        keys.put(key, new Entry(revision, keys.containsKey(key) ? keys.get(key).createdAt() : time.elapsed()));
+        history.add(new Event(key, revision));
+    }
+
+    void delete(String key) {
+        if (keys.remove(key) != null) {
+            history.add(new Event(key, PrefixWatcher.DELETED));
+        }
+    }
+
+    Map<String, Entry> below(String prefix) {
+        return keys.subMap(prefix, prefix + Character.MAX_VALUE);
+    }
+
+    Optional<Replica> leader() {
+        return Optional.ofNullable(leader).filter(any -> time.elapsed().compareTo(leaseEnd) < 0);
+    }
+
+    void lease(Replica holder, Duration ttl) {
+        leader = holder;
+        leaseEnd = time.elapsed().plus(ttl);
+    }
+}
