@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +34,15 @@ import org.jspecify.annotations.Nullable;
 record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockTimeout) {
     private static final Pattern WITHOUT_DELIMITER = Pattern.compile("^(filename|expire_time|max_iter)\\s++(?![=:])");
 
+    /** An empty line, a comment, a section header or a setting. */
+    private static final Pattern VALID_LINE = Pattern.compile("(?s)|[#;].*|\\[\\s*+[^]]++].*|[^=:\\[][^=:]*+[=:].*");
+
+    private static final Pattern INI_CONTENT = Pattern.compile("\\[[\\w ]++]|\\w++\\s*+[=:]");
+
     /**
      * Reads the files.
      *
-     * @throws RollcallException with {@link ExitCode#DATA} if a file is malformed or too large
+     * @throws RollcallException with {@link ExitCode#DATA} if a file is not an ini file, is too large, or has an invalid value
      */
     static CacheSettings read(Map<String, String> environment) {
         Path home = absolute(environment.get("HOME")).orElse(Path.of(System.getProperty("user.home")));
@@ -69,7 +75,7 @@ record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockT
             FileTrust.check(file);
             String text =
                     TextFiles.read(file).lines().map(CacheSettings::asIniLine).collect(Collectors.joining("\n"));
-            return Optional.of(IniFile.parse(file.toString(), text, "cache"));
+            return Optional.of(parse(file, text));
         } catch (NoSuchFileException absent) {
             return Optional.empty();
         } catch (IOException e) {
@@ -81,6 +87,40 @@ record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockT
             }
             return Optional.empty();
         }
+    }
+
+    /** Blanks the lines that are not valid, because one stray line must not stop every job of the node. */
+    private static IniFile parse(Path file, String text) {
+        List<String> lines = text.replace('\u00A0', ' ').lines().toList();
+        List<Integer> stray = new ArrayList<>();
+        StringBuilder valid = new StringBuilder();
+        for (int i = 0; i < lines.size(); i++) {
+            if (VALID_LINE.matcher(lines.get(i).strip()).matches()) {
+                valid.append(lines.get(i));
+            } else {
+                stray.add(i + 1);
+            }
+            valid.append('\n');
+        }
+        if (stray.isEmpty() || !looksLikeIni(lines)) {
+            // The parser reports the first stray line.
+            return IniFile.parse(file.toString(), text, "cache");
+        }
+        String more = stray.size() == 1 ? "" : " (" + stray.size() + " such lines in all)";
+        Log.of("cache")
+                .error(file + ", line " + stray.get(0) + " is ignored: expected [section] or name = value" + more);
+        return IniFile.parse(file.toString(), valid.toString(), "cache");
+    }
+
+    /** Returns true for text that has a section or a setting, or else no words outside its comments. */
+    private static boolean looksLikeIni(List<String> lines) {
+        List<String> content = lines.stream()
+                .map(String::strip)
+                .filter(line -> !line.startsWith("#") && !line.startsWith(";"))
+                .toList();
+        return content.stream().noneMatch(line -> line.contains("\0"))
+                && (content.stream().anyMatch(line -> INI_CONTENT.matcher(line).lookingAt())
+                        || content.stream().flatMapToInt(String::chars).noneMatch(Character::isLetterOrDigit));
     }
 
     /** Version 0.2.0 reads the file as Java properties, which can be indented, use ! for a comment, and omit the delimiter. */

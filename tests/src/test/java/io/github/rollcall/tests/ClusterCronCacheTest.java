@@ -137,7 +137,17 @@ class ClusterCronCacheTest extends ClusterCronScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"some prose", "[cache]\nsome prose", "{\n\"cache\": {}\n}"})
+    @ValueSource(strings = {"---", "some prose", "[cache", "= 5"})
+    void aStrayLineIsLoggedAndTheOtherLinesApply(String stray) throws IOException {
+        Files.writeString(folder.resolve(".clustercron.ini"), "[cache]\n" + stray + "\nfilename = ~/after.json\n");
+
+        assertAsks(1, ".clustercron.ini, line 2 is ignored");
+
+        assertThat(folder.resolve("after.json")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"some prose", "[cache]\n\0\1\2", "{\n\"cache\": {}\n}"})
     void aFileThatIsNotAnIniFileIsRejected(String text) throws IOException {
         Files.writeString(folder.resolve(".clustercron.ini"), text);
 
