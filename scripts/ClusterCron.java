@@ -7,6 +7,8 @@
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:sts
 //DEPS software.amazon.awssdk:url-connection-client
+//DEPS software.amazon.awssdk:autoscaling
+//DEPS software.amazon.awssdk:s3
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
@@ -16,8 +18,9 @@ import io.github.rollcall.clustercron.HealthCache;
 import io.github.rollcall.clustercron.JobCommands;
 import io.github.rollcall.clustercron.JobCommands.HistoryFormat;
 import io.github.rollcall.clustercron.JobCommands.ListFormat;
+import io.github.rollcall.clustercron.JobStorage;
+import io.github.rollcall.clustercron.StoreOptions;
 import io.github.rollcall.ec2.IdentityOptions;
-import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.Log;
@@ -31,35 +34,39 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 
 @Command(
         name = "clustercron",
-        header = "Runs a cron job on one healthy node of a load balancer.",
+        header = "Runs a cron job on one healthy node of a load balancer or Auto Scaling group.",
         customSynopsis = {
-            "clustercron [OPTIONS] elb|alb|nlb NAME [COMMAND...]",
+            "clustercron [OPTIONS] elb|alb|nlb|asg NAME [COMMAND...]",
             "       clustercron jobs|history|pause|resume|forget [OPTIONS] [JOB]"
         },
         description = {
             "%nStart it from the same crontab on every node. The master, which is the first healthy node in alphabetical"
                     + " order, runs COMMAND and exits with its code. All other nodes exit with 1.",
-            "%nThe commands of the second form inspect and control the jobs in etcd. See 'clustercron jobs --help'.%n"
+            "%nThe commands of the second form inspect and control the jobs in the store. See 'clustercron jobs --help'.%n"
         },
         defaultValueProvider = CronOptions.Defaults.class,
         exitCodeList = {
             "0:this node is the master, and there is no COMMAND",
             "COMMAND's:this node ran COMMAND; 127 not found, 126 not executable, 128+n killed by signal n",
-            "1:not this node's turn: it is not the master, the slot is taken, an earlier run is going, or the job is paused",
+            "1:not this node's turn: it is not the master, the slot is taken, an earlier run is going, or the job is paused; see --skip-exit-code",
             "64, 65:invalid option; malformed clustercron.ini",
             "69, 75:AWS, etcd or the metadata service is unreachable; throttled or too late",
             "70:internal error",
-            "77, 78:access denied; no such load balancer, or invalid configuration",
+            "77, 78:access denied; no such load balancer, group or bucket, or invalid configuration",
             "143, 130, 129:a signal arrived before COMMAND started"
         },
         footer = "  55 23 * * *  root  clustercron -v -s elb web /usr/local/bin/backup")
 class ClusterCron extends Tool {
     @Mixin
     private CronOptions job;
+
+    @Mixin
+    private StoreOptions store;
 
     @Option(
             names = {"-s", "--syslog"},
@@ -90,9 +97,13 @@ class ClusterCron extends Tool {
     public static void main(String... args) {
         // A cached response and the subcommands need no AWS client. A -c after the type belongs to the job.
         List<String> options =
-                Stream.of(args).takeWhile(w -> !w.matches("elb|alb|nlb")).toList();
+                Stream.of(args).takeWhile(w -> !w.matches("elb|alb|nlb|asg")).toList();
         if (options.size() < args.length && !options.contains("-c") && !options.contains("--cache")) {
-            AwsClients.prepare(ElasticLoadBalancingClient::builder);
+            if (args[options.size()].equals("asg")) {
+                AwsClients.prepare(AutoScalingClient::builder);
+            } else {
+                AwsClients.prepare(ElasticLoadBalancingClient::builder);
+            }
         }
         Tool.main(new ClusterCron(), args);
     }
@@ -106,12 +117,15 @@ class ClusterCron extends Tool {
     @Override
     public Integer call() {
         AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
-        Supplier<List<MemberHealth>> health = () -> job.health(clients);
+        Supplier<List<MemberHealth>> health = () -> job.health(clients, identity::instance);
         ClusterCronService service = new ClusterCronService(
                 job,
                 identity::instance,
-                caching ? () -> new HealthCache(environment()).get(job.scopedCacheEntry(clients), health) : health,
-                () -> etcd.connect(Duration.ofSeconds(2)),
+                caching
+                        ? () -> new HealthCache(environment())
+                                .get(job.scopedCacheEntry(clients, identity::instance), health)
+                        : health,
+                store.storage(() -> etcd.connect(Duration.ofSeconds(2)), () -> clients),
                 stopOnSignals());
         if (syslog) {
             Log.toSyslog("clustercron");
@@ -132,13 +146,13 @@ class ClusterCron extends Tool {
 
     @Command(
             name = "jobs",
-            header = "Prints the last run, the last success and the state of every job in etcd.",
+            header = "Prints the last run, the last success and the state of every job in the store.",
             footer = "  clustercron jobs --json",
             exitCodeList = {
                 "0:success",
                 "2:a job is failed, lost or overdue",
-                "64, 65:invalid option; malformed value in etcd",
-                "69, 75:etcd is unreachable or has no leader",
+                "64, 65:invalid option; malformed value in the store",
+                "69, 75:the store is unreachable, or temporarily unavailable",
                 "70:internal error",
                 "77, 78:access denied; invalid configuration"
             })
@@ -201,8 +215,8 @@ class ClusterCron extends Tool {
             footer = "  clustercron ${COMMAND-NAME} report",
             exitCodeList = {
                 "0:success",
-                "64, 65:invalid option; malformed value in etcd",
-                "69, 75:etcd is unreachable or has no leader",
+                "64, 65:invalid option; malformed value in the store",
+                "69, 75:the store is unreachable, or temporarily unavailable",
                 "70:internal error",
                 "77, 78:access denied; no such job, or invalid configuration"
             })
@@ -213,14 +227,21 @@ class ClusterCron extends Tool {
 
     abstract static class Subcommand extends Tool {
         @Mixin
+        private StoreOptions store;
+
+        @Mixin
+        private AwsOptions aws;
+
+        @Mixin
         private EtcdOptions etcd;
 
         abstract int run(JobCommands commands);
 
         @Override
         public Integer call() {
-            try (EtcdConnection connection = etcd.connect(Duration.ofSeconds(5))) {
-                return run(new JobCommands(connection, System.out));
+            try (JobStorage storage = store.storage(() -> etcd.connect(Duration.ofSeconds(5)), () -> aws.withBotoFiles()
+                    .clients())) {
+                return run(new JobCommands(storage, System.out));
             }
         }
     }

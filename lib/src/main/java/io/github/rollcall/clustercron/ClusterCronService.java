@@ -1,12 +1,21 @@
 package io.github.rollcall.clustercron;
 
-import io.github.rollcall.clustercron.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.CronOptions.OnError;
-import io.github.rollcall.clustercron.ElectionResult.Elected;
-import io.github.rollcall.clustercron.ElectionResult.InDoubt;
-import io.github.rollcall.clustercron.ElectionResult.NotElected;
-import io.github.rollcall.clustercron.ElectionResult.Unavailable;
-import io.github.rollcall.clustercron.ElectionResult.Undecided;
+import io.github.rollcall.clustercron.internal.election.ElectionResult;
+import io.github.rollcall.clustercron.internal.election.ElectionResult.Elected;
+import io.github.rollcall.clustercron.internal.election.ElectionResult.InDoubt;
+import io.github.rollcall.clustercron.internal.election.ElectionResult.NotElected;
+import io.github.rollcall.clustercron.internal.election.ElectionResult.Unavailable;
+import io.github.rollcall.clustercron.internal.election.ElectionResult.Undecided;
+import io.github.rollcall.clustercron.internal.election.Elector;
+import io.github.rollcall.clustercron.internal.run.CommandRunner;
+import io.github.rollcall.clustercron.internal.run.RunListener;
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.s3.S3Location;
+import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.slot.SlotLength;
+import io.github.rollcall.clustercron.internal.store.CoordinatedRun;
+import io.github.rollcall.clustercron.internal.store.CoordinatedRun.Turn;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -27,27 +36,19 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Handles one start of a job by this node's cron. It elects the master and, if it is this node's turn, runs the command. A job
- * that uses etcd also takes its slot and its lock, and records the run. Not thread-safe; create one instance per run.
+ * that uses a store also takes its slot and its lock, and records the run. Not thread-safe; create one instance per run.
  */
 @NullMarked
 public final class ClusterCronService {
-    private static final int NOT_ITS_TURN = 1;
-
-    /**
-     * All nodes call AWS in the same second, and AWS allows a burst of about 40 calls and then 10 per second. Throttled nodes
-     * retry for this long, which ends before the next start of a job that runs every minute.
-     */
-    private static final Duration RETRY_ELECTION_FOR = Duration.ofSeconds(50);
-
     private final CronOptions options;
-    private final String loadBalancer;
+    private final String fleet;
     private final Supplier<InstanceIdentity> identity;
     private final Elector elector;
-    private final Supplier<EtcdConnection> etcd;
+    private final JobStorage storage;
     /** The start by this node's clock, which is also the clock of its cron. */
     private final Instant start = Instant.now();
 
-    private final Optional<CronSlot> slot;
+    private final Optional<Slot> slot;
     private final Shutdown shutdown;
     private final CommandRunner command;
     private final RunListener listener;
@@ -66,22 +67,51 @@ public final class ClusterCronService {
             Supplier<List<MemberHealth>> health,
             Supplier<EtcdConnection> etcd,
             Shutdown shutdown) {
-        options.check();
-        this.options = options;
-        this.identity = identity;
-        this.etcd = etcd;
-        this.shutdown = shutdown;
-        loadBalancer = options.loadBalancer();
-        elector = new Elector(loadBalancer, health, options.spread, shutdown);
-        slot = options.slotAt(start);
-        listener = options.listener();
-        command = new CommandRunner(options, slot, shutdown);
+        this(options, identity, health, JobStorage.inEtcd(etcd), shutdown);
     }
 
     /**
-     * Runs the command if it is this node's turn. Failures of AWS and etcd are logged and handled as {@code --on-error} says.
+     * Creates the service for a job that starts now, with the store that {@link StoreOptions} has selected.
      *
-     * @return the command's exit code, 1 if it is not this node's turn, or the exit code of a failure
+     * @param health returns the health of the members, from AWS or from a {@link HealthCache}
+     * @param storage is opened and closed only if the job uses a store and this node may run it
+     * @throws RollcallException with {@link ExitCode#USAGE} if the options are invalid
+     */
+    public ClusterCronService(
+            CronOptions options,
+            Supplier<InstanceIdentity> identity,
+            Supplier<List<MemberHealth>> health,
+            JobStorage storage,
+            Shutdown shutdown) {
+        options.check();
+        checkStore(options, storage);
+        this.options = options;
+        this.identity = identity;
+        this.storage = storage;
+        this.shutdown = shutdown;
+        fleet = options.fleet().toString();
+        elector = new Elector(fleet, health, options.spread, shutdown);
+        slot = options.slotAt(start);
+        listener = options.listener();
+        command = new CommandRunner(options.commandSettings(), slot, shutdown);
+    }
+
+    /** Finds the mistakes on every node, although only the master opens the store. */
+    private static void checkStore(CronOptions options, JobStorage storage) {
+        if (options.usesStore()) {
+            Optional<S3Location> s3 = storage.s3();
+            if (s3.isPresent() && options.noOverlap) {
+                throw s3.get().noLocks();
+            }
+        } else if (storage.isSetByOption()) {
+            throw new RollcallException(ExitCode.USAGE, "--store requires --job or --slot");
+        }
+    }
+
+    /**
+     * Runs the command if it is this node's turn. Failures of AWS and the store are logged and handled as {@code --on-error} says.
+     *
+     * @return the command's exit code, {@code --skip-exit-code} if it is not this node's turn, or the exit code of a failure
      * @throws RollcallException if the options or {@code clustercron.ini} are invalid
      */
     public int run() {
@@ -92,7 +122,7 @@ public final class ClusterCronService {
             } catch (RollcallException e) {
                 return onError(e, () -> runAsMaster("an unknown instance"));
             }
-            return act(self, elector.elect(self, RETRY_ELECTION_FOR));
+            return act(self, elector.elect(self, Elector.USUAL_RETRY));
         }
     }
 
@@ -109,7 +139,7 @@ public final class ClusterCronService {
             report(self, election);
             // If no member is in service, as during a deployment, this node may be in service when the grace period
             // ends.
-            return election.isEligible() || election.master() == null ? standBy(self, election) : NOT_ITS_TURN;
+            return election.isEligible() || election.master() == null ? standBy(self, election) : options.skipExitCode;
         }
         if (result instanceof InDoubt doubt && mayStandBy(doubt)) {
             log.warn(doubt.failure().getMessage() + "; standing by (--grace)");
@@ -127,7 +157,7 @@ public final class ClusterCronService {
     }
 
     /**
-     * Applies {@code --on-error} to a failure of AWS or etcd.
+     * Applies {@code --on-error} to a failure of AWS or the store.
      *
      * @param run what {@code --on-error run} does
      */
@@ -143,37 +173,43 @@ public final class ClusterCronService {
         log.error(failure.getMessage()
                 + (options.onError == OnError.fail ? "" : " (--on-error " + options.onError + ")"));
         return switch (options.onError) {
-            case skip -> NOT_ITS_TURN;
+            case skip -> options.skipExitCode;
             case run -> run.getAsInt();
             case fail -> failure.exit();
         };
     }
 
+    /** Only errors are logged by default, and a month without a run must not go unnoticed. */
+    private void warnAboutSlot() {
+        options.slotLength().flatMap(SlotLength::warning).ifPresent(log::error);
+    }
+
     private int runAsMaster(String instance) {
-        IntSupplier withoutEtcd = () -> runCommand(() -> true).exit();
-        return options.usesEtcd() ? runWithEtcd(instance, Turn.NOW, withoutEtcd) : withoutEtcd.getAsInt();
+        warnAboutSlot();
+        IntSupplier withoutStore = () -> runCommand(() -> true).exit();
+        return options.usesStore() ? runWithStore(instance, Turn.NOW, withoutStore) : withoutStore.getAsInt();
     }
 
     /** With {@code --grace}, waits and then takes the slot if it is still free. */
     private int standBy(InstanceIdentity self, MasterElection election) {
         if (options.grace == null) {
-            return NOT_ITS_TURN;
+            return options.skipExitCode;
         }
         Turn afterGrace = new Turn(start.plus(options.grace), () -> isEligibleNow(self, election));
-        return runWithEtcd(self.id(), afterGrace, () -> {
+        return runWithStore(self.id(), afterGrace, () -> {
             log.error("not run: this node is not master");
-            return NOT_ITS_TURN;
+            return options.skipExitCode;
         });
     }
 
-    private int runWithEtcd(String instance, Turn turn, IntSupplier withoutEtcd) {
-        try (EtcdConnection connection = etcd.get()) {
-            return new CoordinatedRun(connection, options, slot, instance, shutdown)
+    private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
+        try (storage) {
+            return new CoordinatedRun(storage.open(), options.plan(slot), instance, shutdown)
                     .run(turn, this::runCommand)
                     .map(RunResult::exit)
-                    .orElseGet(() -> shutdown.isRequested() ? command.stopped() : NOT_ITS_TURN);
+                    .orElseGet(() -> shutdown.isRequested() ? command.stopped() : options.skipExitCode);
         } catch (RollcallException e) {
-            return onError(e, withoutEtcd);
+            return onError(e, withoutStore);
         }
     }
 
@@ -192,7 +228,7 @@ public final class ClusterCronService {
      */
     private boolean isEligibleNow(InstanceIdentity self, MasterElection earlier) {
         // A node that was in service does not retry, because the slot could end in the meantime.
-        ElectionResult result = elector.elect(self, earlier.isEligible() ? Duration.ZERO : RETRY_ELECTION_FOR);
+        ElectionResult result = elector.elect(self, earlier.isEligible() ? Duration.ZERO : Elector.USUAL_RETRY);
         MasterElection latest = electionOf(result).orElse(earlier);
         if (result instanceof Undecided undecided) {
             boolean wasInService = earlier.isEligible() || latest.isEligible();
@@ -221,7 +257,7 @@ public final class ClusterCronService {
     }
 
     private void report(InstanceIdentity self, MasterElection election) {
-        Log of = Log.of(loadBalancer);
+        Log of = Log.of(fleet);
         if (election.master() == null) {
             of.error(election.summary());
         } else if (election.self() == null) {
@@ -233,12 +269,13 @@ public final class ClusterCronService {
     }
 
     /**
-     * Prints the members, their states, the master and the rule that chose it. It runs nothing and does not contact etcd.
+     * Prints the members, their states, the master and the rule that chose it. It runs nothing and does not contact the store.
      *
-     * @return 0 if this node is the master, and otherwise 1
+     * @return 0 if this node is the master, and otherwise {@code --skip-exit-code}
      * @throws RollcallException if the master cannot be determined
      */
     public int explain(PrintStream out) {
+        warnAboutSlot();
         ElectionResult result = elector.elect(identity.get(), Duration.ZERO);
         if (result instanceof Unavailable unavailable) {
             throw unavailable.failure();
@@ -262,6 +299,6 @@ public final class ClusterCronService {
         if (election.self() == null) {
             out.println("this instance is not a member");
         }
-        return election.isMaster() ? ExitCode.OK : NOT_ITS_TURN;
+        return election.isMaster() ? ExitCode.OK : options.skipExitCode;
     }
 }

@@ -1,11 +1,24 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
+import io.github.rollcall.clustercron.internal.election.Fleet;
+import io.github.rollcall.clustercron.internal.history.Expectation;
+import io.github.rollcall.clustercron.internal.ping.Ping;
+import io.github.rollcall.clustercron.internal.ping.PingUrl;
+import io.github.rollcall.clustercron.internal.run.CommandSettings;
+import io.github.rollcall.clustercron.internal.run.CommandSettings.Feature;
+import io.github.rollcall.clustercron.internal.run.RunListener;
+import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.slot.SlotLength;
+import io.github.rollcall.clustercron.internal.store.JobNames;
+import io.github.rollcall.clustercron.internal.store.JobPlan;
+import io.github.rollcall.clustercron.internal.store.Recording;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
@@ -15,19 +28,25 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options of a job: what runs, on which node, how often, and how it is watched. Add them to a command with {@code @Mixin}. */
 @NullMarked
@@ -40,22 +59,16 @@ public final class CronOptions extends OptionGroup {
 
     @Parameters(
             index = "0",
-            paramLabel = "elb|alb|nlb",
-            description = "elb for a classic load balancer, alb or nlb for a target group.")
-    private Kind kind = Kind.elb;
-
-    /** The type of the load balancer. */
-    private enum Kind {
-        elb,
-        alb,
-        nlb
-    }
+            paramLabel = "elb|alb|nlb|asg",
+            description =
+                    "elb for a classic load balancer, alb or nlb for a target group, asg for an Auto Scaling group.")
+    private Fleet.Kind kind = Fleet.Kind.elb;
 
     @Parameters(
             index = "1",
             paramLabel = "NAME",
-            description = "The load balancer's name, or the target group's name or ARN. Add :PORT to use only the"
-                    + " targets on that port.")
+            description = "Its name. A target group can also be an ARN, and :PORT selects the targets on that port."
+                    + " 'asg self' is the group of this instance.")
     private String name = "";
 
     @Parameters(index = "2..*", paramLabel = "COMMAND", arity = "0..*", description = "The command to run.")
@@ -64,22 +77,21 @@ public final class CronOptions extends OptionGroup {
     @Option(
             names = {"-o", "--output"},
             description = "Pass the command's output through. By default it is discarded.")
-    boolean output;
+    private boolean output;
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Stop the command after this time, retries included: TERM, and KILL 10s later"
                     + " (default: no limit).")
-    @Nullable
-    Duration timeout;
+    private @Nullable Duration timeout;
 
     @Option(
             names = "--retries",
             paramLabel = "N",
             description = "Run a failed command up to N more times on this node, within its slot and --timeout"
                     + " (default: 0).")
-    int retries;
+    private int retries;
 
     @Option(names = "--retry-delay", paramLabel = "DURATION", description = "Wait before each retry (default: 10s).")
     private @Nullable Duration retryDelay;
@@ -88,11 +100,12 @@ public final class CronOptions extends OptionGroup {
             names = "--on-error",
             paramLabel = "skip|run|fail",
             defaultValue = "fail",
-            description = "What to do if AWS or etcd fails: exit with 1, run the command, or exit with the error's code"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description =
+                    "What to do if AWS or the store fails: skip the run, run the command, or exit with the error's code"
+                            + " (default: ${DEFAULT-VALUE}).")
     OnError onError = OnError.fail;
 
-    /** What to do if AWS or etcd fails. */
+    /** What to do if AWS or the store fails. */
     enum OnError {
         skip,
         run,
@@ -109,15 +122,16 @@ public final class CronOptions extends OptionGroup {
     @Option(
             names = "--job",
             paramLabel = "NAME",
-            description = "The job's name in etcd, for its slots, lock, history and pause"
+            description = "The job's name in the store, for its slots, lock, history and pause"
                     + " (default with --slot: derived from the command line).")
     private @Nullable String job;
 
     @Option(
             names = "--slot",
             paramLabel = "DURATION",
-            description = "Run at most once in each period of this length, across all nodes. Uses etcd.")
-    private @Nullable Duration slot;
+            converter = SlotConverter.class,
+            description = "Run at most once in each period of this length, across all nodes. 1mo is a calendar month.")
+    private @Nullable SlotLength slot;
 
     @Option(
             names = "--time-zone",
@@ -134,15 +148,16 @@ public final class CronOptions extends OptionGroup {
 
     @Option(
             names = "--no-overlap",
-            description = "With --job: exit with 1 if an earlier run of the job is still going on any node.")
+            description = "With --job and etcd: skip the run if an earlier run of the job is still going on any node.")
     boolean noOverlap;
 
     @Option(
             names = "--expect-every",
             paramLabel = "DURATION",
-            description = "With --job or --slot: report the job as overdue if its last success is older than this.")
-    @Nullable
-    Duration expectEvery;
+            converter = ExpectationConverter.class,
+            description = "With --job or --slot: report the job as overdue if its last success is older than this."
+                    + " The value is stored until a run sets another one, or 'none'.")
+    private @Nullable Expectation expectEvery;
 
     @Option(
             names = "--ping",
@@ -152,32 +167,72 @@ public final class CronOptions extends OptionGroup {
     private @Nullable String ping;
 
     @Option(names = "--keep-output", description = "Add the last 10 KB of the output to the history and the ping.")
-    boolean keepOutput;
+    private boolean keepOutput;
+
+    @Option(
+            names = "--skip-exit-code",
+            paramLabel = "N",
+            description = "Exit with N instead of 1 if it is not this node's turn. Use 0 in a systemd service.")
+    int skipExitCode = 1;
 
     /**
-     * Reads the health of the load balancer's members from AWS.
+     * Reads the health of the members from AWS. For {@code asg self}, the metadata service identifies this instance.
      *
      * @throws RollcallException if the request fails
      */
     public List<MemberHealth> health(AwsClients aws) {
-        return kind == Kind.elb
-                ? ClassicLoadBalancer.named(aws, name).health()
-                : TargetGroupClient.health(aws, TargetGroupClient.Ref.parse(name));
+        return health(aws, () -> new InstanceMetadataClient(environment()).identity());
     }
 
-    /** Returns the key of the load balancer in a {@link HealthCache}. It differs for each AWS identity, endpoint and region. */
+    /**
+     * Reads the health of the members from AWS.
+     *
+     * @param self is called only for {@code asg self}
+     * @throws RollcallException if the request fails
+     */
+    public List<MemberHealth> health(AwsClients aws, Supplier<InstanceIdentity> self) {
+        return fleet().health(aws, self);
+    }
+
+    /** Returns the key of the members in a {@link HealthCache}. It differs for each AWS identity, endpoint and region. */
     public String scopedCacheEntry(AwsClients aws) {
         return cacheEntry(aws.region()) + " " + aws.cacheScope();
     }
 
-    /** Returns a cache key that does not distinguish AWS accounts or endpoints. Prefer {@link #scopedCacheEntry}. */
-    public String cacheEntry(String region) {
-        return String.join(" ", kind == Kind.elb ? "elb" : "tg", region, name);
+    /** Returns the same key, but with the instance ID for {@code asg self}, because instances can share a home directory. */
+    public String scopedCacheEntry(AwsClients aws, Supplier<InstanceIdentity> self) {
+        return scopedCacheEntry(aws) + (fleet().isOwnGroup() ? " " + self.get().id() : "");
     }
 
-    /** Returns the subject of log lines, such as {@code elb/web} or {@code alb/api:8080}. */
-    String loadBalancer() {
-        return kind + "/" + (kind == Kind.elb ? name : TargetGroupClient.Ref.parse(name));
+    /** Returns a cache key that does not distinguish AWS accounts or endpoints. Prefer {@link #scopedCacheEntry}. */
+    public String cacheEntry(String region) {
+        return String.join(" ", kind == Fleet.Kind.alb || kind == Fleet.Kind.nlb ? "tg" : kind.name(), region, name);
+    }
+
+    Fleet fleet() {
+        return new Fleet(kind, name);
+    }
+
+    CommandSettings commandSettings() {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        if (output) {
+            features.add(Feature.SHOW_OUTPUT);
+        }
+        if (keepOutput) {
+            features.add(Feature.KEEP_OUTPUT);
+        }
+        if (noOverlap) {
+            features.add(Feature.EXCLUSIVE);
+        }
+        Duration delay = retryDelay == null ? RETRY_DELAY : retryDelay;
+        return new CommandSettings(command(), features, Optional.ofNullable(timeout), retries, delay);
+    }
+
+    /** Returns what a run in the given slot needs from the store. */
+    JobPlan plan(Optional<Slot> current) {
+        Expectation expectation = expectEvery == null ? new Expectation.Unchanged() : expectEvery;
+        Recording recording = new Recording(expectation, historyRetention(), Optional.ofNullable(timeout));
+        return new JobPlan(job(), current, noOverlap, recording);
     }
 
     /** Returns the command, which may be empty. A leading {@code --} is dropped, because the other tools accept one. */
@@ -191,22 +246,28 @@ public final class CronOptions extends OptionGroup {
             return job;
         }
         // All versions must derive the same name, or a fleet with mixed versions runs the job twice.
-        String whole = kind + "\0" + name + "\0" + slot + "\0" + String.join("\0", command());
+        String whole = kind + "\0" + name + "\0" + (slot == null ? null : slot.canonical()) + "\0"
+                + String.join("\0", command());
         String program = command().get(0);
         return program.substring(program.lastIndexOf('/') + 1) + "-" + Digests.of(whole, 12);
     }
 
-    boolean usesEtcd() {
+    boolean usesStore() {
         return slot != null || job != null;
     }
 
+    Optional<SlotLength> slotLength() {
+        return Optional.ofNullable(slot);
+    }
+
     /** Returns the slot that a start belongs to, or empty without {@code --slot}. */
-    Optional<CronSlot> slotAt(Instant start) {
-        if (slot == null) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                timeZone == null ? CronSlot.at(start, job(), slot) : CronSlot.at(start, job(), slot, zone(timeZone)));
+    Optional<Slot> slotAt(Instant start) {
+        return slot == null ? Optional.empty() : Optional.of(Slot.at(start, job(), slot, zone()));
+    }
+
+    /** Returns the zone with which the slots are aligned. */
+    ZoneId zone() {
+        return timeZone == null ? ZoneOffset.UTC : zone(timeZone);
     }
 
     private static ZoneId zone(String name) {
@@ -222,18 +283,14 @@ public final class CronOptions extends OptionGroup {
         }
     }
 
-    Duration retryDelay() {
-        return retryDelay == null ? RETRY_DELAY : retryDelay;
-    }
-
     /**
      * Returns how long the history is kept after the last run, or empty if it never expires. The history of an unnamed job
      * expires, because every change of its command line creates a new job.
      */
     Optional<Duration> historyRetention() {
-        return slot == null || job != null || expectEvery != null
+        return slot == null || job != null || expectEvery instanceof Expectation.Every
                 ? Optional.empty()
-                : Optional.of(UNNAMED_HISTORY.plus(slot.multipliedBy(2)));
+                : Optional.of(UNNAMED_HISTORY.plus(slot.longest().multipliedBy(2)));
     }
 
     /** Returns the listener for the ping. Without a command there is no result to report, and the variable is ignored. */
@@ -263,23 +320,40 @@ public final class CronOptions extends OptionGroup {
      * @throws RollcallException with {@link ExitCode#USAGE} if they are invalid
      */
     void check() {
+        checkOrder();
         checkSlot();
         if (job != null) {
-            check(JobKeys.isName(job), "--job is " + Printable.quote(job) + ": " + JobKeys.EXPECTED_NAME);
+            JobNames.checked("--job", job);
         }
         check(timeout == null || !timeout.isZero(), "--timeout is 0: expected a duration, or no --timeout");
         check(retries >= 0 && retries <= MOST_RETRIES, "--retries is " + retries + ": expected 0 to " + MOST_RETRIES);
         check(!noOverlap || job != null, "--no-overlap requires --job");
-        check(expectEvery == null || usesEtcd(), "--expect-every requires --job or --slot");
-        check(expectEvery == null || !expectEvery.isZero(), "--expect-every is 0: expected a duration");
-        check(!keepOutput || usesEtcd() || hasPing(), "--keep-output requires --job, --slot or --ping");
+        check(expectEvery == null || usesStore(), "--expect-every requires --job or --slot");
+        check(
+                !(expectEvery instanceof Expectation.Every every
+                        && every.interval().isZero()),
+                "--expect-every is 0: expected a duration, or none");
+        check(skipExitCode >= 0 && skipExitCode <= 255, "--skip-exit-code is " + skipExitCode + ": expected 0 to 255");
+        check(!keepOutput || usesStore() || hasPing(), "--keep-output requires --job, --slot or --ping");
         if (command().isEmpty()) {
-            check(job == null || slot != null, "--job goes with --slot or with a command");
+            check(job == null || slot != null, "--job requires --slot or a command");
             check(!noOverlap, "--no-overlap requires a command");
             check(retries == 0, "--retries requires a command");
             check(ping == null, "--ping requires a command");
             check(!keepOutput, "--keep-output requires a command");
         }
+    }
+
+    /** Everything after the type is the name and the command, so a misplaced option would be noticed only on the master. */
+    private void checkOrder() {
+        for (String word : words.isEmpty() ? List.of(name) : List.of(name, words.get(0))) {
+            if (word.startsWith("-") && !word.equals("--") && !word.equals("-")) {
+                // The value of an option may be a secret.
+                String option = word.contains("=") ? word.substring(0, word.indexOf('=')) : word;
+                throw usage(Printable.quote(option) + " looks like an option; put all options before '" + kind + "'");
+            }
+        }
+        check(kind != Fleet.Kind.asg || !name.isBlank(), "NAME is empty: expected an Auto Scaling group, or self");
     }
 
     private void checkSlot() {
@@ -289,13 +363,13 @@ public final class CronOptions extends OptionGroup {
             return;
         }
         check(
-                slot.compareTo(SHORTEST_SLOT) >= 0,
-                "--slot is " + Durations.format(slot) + ": expected at least " + Durations.format(SHORTEST_SLOT));
-        check(job != null || !command().isEmpty(), "--slot needs --job if there is no command");
+                slot.shortest().compareTo(SHORTEST_SLOT) >= 0,
+                "--slot is " + slot + ": expected at least " + Durations.format(SHORTEST_SLOT));
+        check(job != null || !command().isEmpty(), "--slot requires --job if there is no command");
         if (grace != null) {
             check(
-                    grace.compareTo(slot) < 0,
-                    "--grace is " + Durations.format(grace) + ": expected less than --slot, " + Durations.format(slot));
+                    grace.compareTo(slot.shortest()) < 0,
+                    "--grace is " + Durations.format(grace) + ": expected less than --slot, " + slot);
         }
     }
 
@@ -308,7 +382,7 @@ public final class CronOptions extends OptionGroup {
     public static boolean namesSubcommand(Supplier<Tool> tool, List<String> subcommands, String... args) {
         for (int i = 0; i < args.length; i++) {
             String word = args[i].strip().toLowerCase(Locale.ROOT);
-            if (word.equals("elb") || word.equals("alb") || word.equals("nlb")) {
+            if (Fleet.isKind(word)) {
                 return false;
             }
             if (subcommands.contains(word) && (i == 0 || !takesValue(tool.get(), args[i - 1]))) {
@@ -324,6 +398,35 @@ public final class CronOptions extends OptionGroup {
                 && CommandSpec.forAnnotatedObject(tool).options().stream()
                         .anyMatch(option -> option.longestName().equals(longName)
                                 && option.arity().min() > 0);
+    }
+
+    /** Also accepts ISO 8601, which is picocli's own format for a duration in a command that is not a {@link Tool}. */
+    private static <T> T convert(String text, Function<String, T> parse) {
+        try {
+            return parse.apply(text.startsWith("P") ? withUnits(Duration.parse(text)) : text);
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    private static String withUnits(Duration time) {
+        return time.toHours() + "h" + time.minusHours(time.toHours()).toMillis() + "ms";
+    }
+
+    private static final class SlotConverter implements ITypeConverter<SlotLength> {
+        @Override
+        public SlotLength convert(String text) {
+            return CronOptions.convert(text, SlotLength::parse);
+        }
+    }
+
+    private static final class ExpectationConverter implements ITypeConverter<Expectation> {
+        @Override
+        public Expectation convert(String text) {
+            return text.strip().equals("none")
+                    ? new Expectation.None()
+                    : new Expectation.Every(CronOptions.convert(text, Durations::parse));
+        }
     }
 
     /** Sets a timeout of two seconds and one retry for AWS calls, so that all nodes decide at about the same time. */

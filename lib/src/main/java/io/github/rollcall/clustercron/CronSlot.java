@@ -2,10 +2,6 @@ package io.github.rollcall.clustercron;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.zone.ZoneOffsetTransition;
 
 /**
  * One job's turn: a stretch of time in which it is to run once in the whole fleet. A node finds its slot by its own
@@ -23,35 +19,6 @@ public record CronSlot(String job, Duration length, Instant begin) {
         long millis = length.toMillis();
         long number = Math.floorDiv(start.plus(EARLY).toEpochMilli(), millis);
         return new CronSlot(job, length, Instant.ofEpochMilli(number * millis));
-    }
-
-    /**
-     * Returns the slot of a start by the calendar of a time zone. A slot longer than one hour follows the wall clock, so a slot of
-     * one day lasts 23 or 25 hours when daylight saving time changes. Shorter slots keep their length, so that a frequent job also
-     * runs during the hour that occurs twice.
-     */
-    static CronSlot at(Instant start, String job, Duration length, ZoneId zone) {
-        ZoneOffset offset = zone.getRules().getOffset(start.plus(EARLY));
-        Instant shifted =
-                at(start.plusSeconds(offset.getTotalSeconds()), job, length).begin();
-        LocalDateTime localBegin = LocalDateTime.ofInstant(shifted, ZoneOffset.UTC);
-        if (length.compareTo(Duration.ofHours(1)) <= 0) {
-            return new CronSlot(job, length, localBegin.toInstant(offset));
-        }
-        Instant begin = firstReached(localBegin, zone);
-        return new CronSlot(job, Duration.between(begin, firstReached(localBegin.plus(length), zone)), begin);
-    }
-
-    /** Returns the first instant at which the wall clock shows this time or a later one. */
-    private static Instant firstReached(LocalDateTime time, ZoneId zone) {
-        ZoneOffsetTransition change = zone.getRules().getTransition(time);
-        return change != null && change.isGap()
-                ? change.getInstant()
-                : time.atZone(zone).toInstant();
-    }
-
-    Instant end() {
-        return begin.plus(length);
     }
 
     /** From when on a run that was delayed must not begin; {@link #retention} counts on it. */

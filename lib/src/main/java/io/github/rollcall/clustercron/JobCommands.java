@@ -1,7 +1,15 @@
 package io.github.rollcall.clustercron;
 
+import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
+import io.github.rollcall.clustercron.internal.history.Job;
+import io.github.rollcall.clustercron.internal.history.JobMetrics;
+import io.github.rollcall.clustercron.internal.history.JobReport;
+import io.github.rollcall.clustercron.internal.history.RunRecord;
+import io.github.rollcall.clustercron.internal.history.StoredJson;
+import io.github.rollcall.clustercron.internal.store.JobNames;
+import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
@@ -13,17 +21,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The commands that inspect and control the jobs in etcd. They do not use AWS. Each method returns an exit code, and throws a
- * {@link RollcallException} if etcd fails or a job name is invalid. Not thread-safe.
+ * The commands that inspect and control the jobs in a store. Each method returns an exit code, and throws a
+ * {@link RollcallException} if the store fails or a job name is invalid. Not thread-safe.
  */
 @NullMarked
 public final class JobCommands {
@@ -52,42 +54,41 @@ public final class JobCommands {
     /** The value of the key that pauses a job. Only the existence of the key matters. */
     private record Pause(Instant since, String user) {}
 
-    private final EtcdConnection etcd;
+    private final JobStore store;
     private final PrintStream out;
     private final Log log = Log.of("clustercron");
 
     /**
-     * Creates the commands.
+     * Creates the commands for the jobs in etcd.
      *
      * @param out receives the results
      */
     public JobCommands(EtcdConnection etcd, PrintStream out) {
-        this.etcd = etcd;
+        this.store = new EtcdJobStore(etcd);
         this.out = out;
     }
 
     /**
-     * Prints all jobs, as of one etcd revision. A job whose status is malformed is logged and left out.
+     * Creates the commands for the jobs in the selected store. The caller closes the store.
+     *
+     * @param out receives the results
+     */
+    public JobCommands(JobStorage storage, PrintStream out) {
+        this.store = storage.open();
+        this.out = out;
+    }
+
+    /**
+     * Prints all jobs. A job whose status is malformed is logged and left out.
      *
      * @return 0, 2 if a job is failed, lost or overdue, or 65 if a status is malformed
      */
     public int jobs(ListFormat format) {
-        Map<String, List<EtcdEntry>> byJob = new TreeMap<>();
-        for (EtcdEntry entry : retrying(() -> etcd.all(JobKeys.JOBS))) {
-            JobKeys.jobOf(entry.key()).ifPresent(name -> byJob.computeIfAbsent(name, n -> new ArrayList<>())
-                    .add(entry));
-        }
-        int exit = ExitCode.OK;
-        List<Job> jobs = new ArrayList<>();
-        for (Map.Entry<String, List<EtcdEntry>> entries : byJob.entrySet()) {
-            try {
-                jobs.add(Job.of(entries.getKey(), entries.getValue()));
-            } catch (RollcallException e) {
-                log.error(e.getMessage() + "; the job's next run or 'clustercron forget' replaces it");
-                exit = e.exit();
-            }
-        }
-        jobs.removeIf(job -> !job.exists());
+        JobStore.Listing<Job> listing = retry().get(store::jobs);
+        listing.malformed()
+                .forEach(e -> log.error(e.getMessage() + "; the job's next run or 'clustercron forget' replaces it"));
+        int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
+        List<Job> jobs = listing.found();
         Instant now = StoredJson.now();
         out.print(
                 switch (format) {
@@ -105,25 +106,15 @@ public final class JobCommands {
      * @return 0, or 65 if a record is malformed
      */
     public int history(String name, HistoryFormat format) {
-        JobKeys keys = keys(name);
-        Job job = Job.of(name, retrying(() -> etcd.all(keys.prefix())));
+        JobNames.checked("JOB", name);
+        Job job = retry().get(() -> store.job(name));
         if (!job.exists()) {
             throw unknown(name);
         }
-        Map<String, EtcdEntry> stored = retrying(() -> etcd.all(keys.historyPrefix())).stream()
-                .collect(Collectors.toMap(EtcdEntry::key, entry -> entry, (first, second) -> first));
-        int exit = ExitCode.OK;
-        List<RunRecord> runs = new ArrayList<>();
-        // A run that started after the first request is not listed, because the job does not show that it is alive.
-        for (String run : job.status().map(JobStatus::runs).orElse(List.of())) {
-            try {
-                Optional.ofNullable(stored.get(keys.history(run)))
-                        .ifPresent(entry -> runs.add(StoredJson.read(entry, RunRecord.class)));
-            } catch (RollcallException e) {
-                log.error(e.getMessage());
-                exit = e.exit();
-            }
-        }
+        JobStore.Listing<RunRecord> listing = retry().get(() -> store.history(job));
+        listing.malformed().forEach(e -> log.error(e.getMessage()));
+        int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
+        List<RunRecord> runs = new ArrayList<>(listing.found());
         Collections.reverse(runs);
         if (format == HistoryFormat.JSON) {
             out.print(JobReport.historyJson(job, runs));
@@ -139,10 +130,10 @@ public final class JobCommands {
 
     /** Stops all nodes from starting a job. A run that is going continues. The job does not need to have run before. */
     public int pause(String name) {
-        JobKeys keys = keys(name);
-        String pause = StoredJson.write(new Pause(StoredJson.now(), System.getProperty("user.name")));
-        retrying(etcd.transaction().ifAbsent(keys.paused()).put(keys.paused(), pause)::commit);
-        if (!existingKeys(keys).contains(keys.status())) {
+        JobNames.checked("JOB", name);
+        String note = StoredJson.write(new Pause(StoredJson.now(), System.getProperty("user.name")));
+        retry().run(() -> store.pause(name, note));
+        if (!retry().get(() -> store.hasRuns(name))) {
             log.warn("no run of " + Printable.quote(name) + " is recorded; check the name with 'clustercron jobs'");
         }
         out.println("paused " + Printable.escape(name));
@@ -151,55 +142,40 @@ public final class JobCommands {
 
     /** Lets the nodes start a paused job again. Runs that were skipped are not made up. */
     public int resume(String name) {
-        JobKeys keys = keys(name);
-        boolean wasPaused = requireJob(name, keys).contains(keys.paused());
-        retrying(etcd.transaction().delete(keys.paused())::commit);
+        boolean wasPaused = isKnownJobPaused(name);
+        retry().run(() -> store.resume(name));
         out.println(wasPaused ? "resumed " + Printable.escape(name) : Printable.escape(name) + " is not paused");
         return ExitCode.OK;
     }
 
     /** Deletes the status, the history and the pause of a job. Its slots and its lock stay, so their guarantees still hold. */
     public int forget(String name) {
-        JobKeys keys = keys(name);
-        if (requireJob(name, keys).contains(keys.paused())) {
+        if (isKnownJobPaused(name)) {
             log.warn(Printable.quote(name) + " was paused; it runs again if a crontab still starts it");
         }
-        retrying(
-                etcd.transaction().delete(keys.status()).delete(keys.paused()).deleteAll(keys.historyPrefix())::commit);
+        retry().run(() -> store.forget(name));
         out.println("forgot " + Printable.escape(name));
         return ExitCode.OK;
     }
 
-    /** Returns the job's keys without parsing their values, so that a job with a malformed status can still be controlled. */
-    private Set<String> requireJob(String name, JobKeys keys) {
-        Set<String> existing = existingKeys(keys);
-        if (!existing.contains(keys.status()) && !existing.contains(keys.paused())) {
+    /** Fails for an unknown job. It parses no value, so that a job with a malformed status can still be controlled. */
+    private boolean isKnownJobPaused(String name) {
+        JobNames.checked("JOB", name);
+        boolean isPaused = retry().get(() -> store.isPaused(name));
+        if (!isPaused && !retry().get(() -> store.hasRuns(name))) {
             throw unknown(name);
         }
-        return existing;
+        return isPaused;
     }
 
-    private Set<String> existingKeys(JobKeys keys) {
-        return retrying(() -> etcd.all(keys.prefix())).stream()
-                .map(EtcdEntry::key)
-                .collect(Collectors.toSet());
-    }
-
-    private static JobKeys keys(String name) {
-        if (!JobKeys.isName(name)) {
-            throw new RollcallException(
-                    ExitCode.USAGE, "JOB is " + Printable.quote(name) + ": " + JobKeys.EXPECTED_NAME);
-        }
-        return JobKeys.of(name);
-    }
-
-    private static RollcallException unknown(String name) {
+    private RollcallException unknown(String name) {
         return new RollcallException(
                 ExitCode.CONFIG,
-                "there is no job " + Printable.quote(name) + " in etcd; 'clustercron jobs' lists the jobs");
+                "there is no job " + Printable.quote(name) + " in " + store.name()
+                        + "; 'clustercron jobs' lists the jobs");
     }
 
-    private static <T> T retrying(Supplier<T> request) {
-        return EtcdRetry.within(Duration.ofSeconds(3), Shutdown.byCode()).get(request);
+    private static StoreRetry retry() {
+        return StoreRetry.within(Duration.ofSeconds(3), Shutdown.byCode());
     }
 }

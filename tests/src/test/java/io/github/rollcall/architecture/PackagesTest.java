@@ -121,6 +121,7 @@ class PackagesTest {
                 "loadbalancer",
                 "lifecycle",
                 "lbmanager.api",
+                "clustercron.internal.election",
                 "membership.internal",
                 "lbmanager.internal.check",
                 "membership.internal.observe",

@@ -36,7 +36,7 @@ class JobHistoryTest extends JobScene {
         Run failed = job("--job report", "exit 3").run();
 
         assertThat(failed.exit()).isEqualTo(3);
-        assertThat(failed.err()).isEmpty();
+        assertThat(failed.err()).isEqualTo("clustercron: error: 'sh' exited with 3\n");
         assertThat(control("jobs").exit()).isEqualTo(2);
         assertThat(state()).isEqualTo("failed");
         assertThat(onlyJob().get("lastSuccess")).isEqualTo(success);
@@ -235,8 +235,9 @@ class JobHistoryTest extends JobScene {
         String help = control(command, "--help").out();
 
         assertThat(help)
-                .contains("Usage: clustercron " + command, "--endpoints", "Example:\n  clustercron " + command)
-                .doesNotContain("--region");
+                .contains(
+                        "Usage: clustercron " + command, "--endpoints", "--store", "Example:\n  clustercron " + command)
+                .doesNotContain("--slot");
         assertThat(help.lines()).allMatch(line -> line.length() <= 80);
     }
 

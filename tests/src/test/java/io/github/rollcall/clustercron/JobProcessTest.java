@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -17,8 +18,10 @@ class JobProcessTest extends JobScene {
     @Test
     void afterKill9TheCommandIsGoneBeforeTheLockIs() throws IOException {
         String ignoresTerm = "trap 'echo >>term' TERM; echo $$ >pid; while :; do sleep 0.2; done";
-        ToolRunner.Run run =
-                closedAfterwards(process("-v " + OPTIONS, ignoresTerm).start()).says("started");
+        Files.writeString(folder.resolve("work"), ignoresTerm);
+        ToolRunner.Run run = closedAfterwards(process("-v " + OPTIONS, "timeout 1h setsid -w sh work; echo done")
+                        .start())
+                .says("started");
         await().atMost(LONG).until(() -> !lines("pid").isEmpty());
         ProcessHandle command =
                 ProcessHandle.of(Long.parseLong(lines("pid").get(0))).orElseThrow();

@@ -3,31 +3,18 @@ package io.github.rollcall.clustercron;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.harness.EtcdProxy;
-import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
-import io.github.rollcall.tool.Shutdown;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code --no-overlap}, and the lock behind it. */
+/** {@code --no-overlap}. */
 class NoOverlapTest extends JobScene {
     private static final String OPTIONS = "-v --job import --no-overlap";
     private static final String KEY = "/clustercron/.jobs/import/lock";
-
-    private static OverlapLock lock(EtcdConnection connection, Duration ttl) {
-        return new OverlapLock(connection, RunIdentity.create("import", "i-1"), ttl);
-    }
-
-    private static EtcdRetry retry() {
-        return EtcdRetry.within(LONG, Shutdown.byCode());
-    }
 
     @Test
     void aNewMasterDoesNotStartWhileTheOldOneStillRuns() throws IOException {
@@ -60,40 +47,6 @@ class NoOverlapTest extends JobScene {
 
         assertThat(runs.stream().map(Run::exit)).containsExactlyInAnyOrder(0, 1, 1, 1);
         assertThat(lines("ran")).hasSize(1);
-    }
-
-    @Test
-    void theLockIsRenewedWhileItsNodeLivesAndThenExpires() {
-        EtcdProxy proxy = EtcdProxy.before(etcd);
-        try (EtcdConnection dying = EtcdServer.connect(proxy.url());
-                EtcdConnection direct = etcd.connect()) {
-            OverlapLock first = lock(dying, Duration.ofSeconds(6));
-            OverlapLock second = lock(direct, HeldKey.TTL);
-            assertThat(first.acquire(retry())).isTrue();
-            // Eight renewals take longer than the TTL.
-            await().atMost(LONG).until(() -> proxy.done("kv/txn") > 8);
-            assertThat(second.acquire(retry())).isFalse();
-
-            proxy.close();
-
-            await().atMost(LONG).until(() -> second.acquire(retry()));
-            second.release(retry());
-            first.release(EtcdRetry.within(Duration.ZERO, Shutdown.byCode()));
-        }
-    }
-
-    @Test
-    void aLostResponseDoesNotLockARunOutOfItsOwnLock() {
-        try (EtcdProxy proxy = EtcdProxy.before(etcd);
-                EtcdConnection connection = EtcdServer.connect(proxy.url())) {
-            proxy.loseAnswer("lease/grant").loseAnswer("kv/txn").loseAnswer("lease/revoke");
-            OverlapLock lock = lock(connection, HeldKey.TTL);
-
-            assertThat(lock.acquire(retry())).isTrue();
-            lock.release(retry());
-
-            assertThat(etcd.all(KEY)).isEmpty();
-        }
     }
 
     @Test

@@ -92,6 +92,18 @@ class PingTest extends JobScene {
     }
 
     @Test
+    void aHostNameMayContainAnUnderscore() {
+        job("--ping http://me:a+b@health_checks:8000/check", AFTER_START + "true")
+                .env("http_proxy", "http://127.0.0.1:" + server.getAddress().getPort())
+                .env("no_proxy", "127.0.0.1")
+                .run();
+
+        assertThat(requests).hasSize(2);
+        assertThat(requests.get(1).uri()).startsWith("http://health_checks:8000/check/0?rid=");
+        assertThat(requests.get(1).authorization()).isEqualTo("Basic bWU6YSti");
+    }
+
+    @Test
     void aMalformedVariableDoesNotStopTheJob() {
         var run = job("--output", "exit 7")
                 .env("CLUSTERCRON_PING_URL", "localhost/" + SECRET)
@@ -119,12 +131,12 @@ class PingTest extends JobScene {
 
     @Test
     void aTransientFailureIsRetried() {
-        statuses.addAll(List.of(200, 503, 429));
+        statuses.addAll(List.of(200, 503, 429, 502));
 
         Run run = job("--ping " + url(), AFTER_START + "true").run();
 
         assertThat(run.err()).isEmpty();
-        assertThat(signals()).containsExactly("start", "0", "0", "0");
+        assertThat(signals()).containsExactly("start", "0", "0", "0", "0");
     }
 
     @Test
@@ -147,7 +159,9 @@ class PingTest extends JobScene {
                     .run();
 
             assertThat(run.exit()).isEqualTo(3);
-            assertThat(run.err()).isEqualTo("ping: error: could not report the exit code: no response within 5s\n");
+            assertThat(run.err())
+                    .hasLineCount(2)
+                    .endsWith("ping: error: could not report the exit code: no response within 5s\n");
         }
     }
 

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
+import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
+import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.run.CommandRunner;
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.store.SlotClaim;
+import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.harness.EtcdProxy;
@@ -53,7 +60,11 @@ class SlotClaimTest {
     }
 
     private SlotClaim claim(URI url, CronSlot slot) {
-        return new SlotClaim(connect(url, 2), slot, "i-some", shutdown);
+        return new SlotClaim(
+                new EtcdJobStore(connect(url, 2)),
+                new Slot(slot, Optional.empty()),
+                RunIdentity.create("backup", "i-some"),
+                shutdown);
     }
 
     private JsonObject leaseOf(String key) {
@@ -88,12 +99,12 @@ class SlotClaimTest {
     /** Without words there is nothing to run. */
     private CommandRunner command(String... words) {
         String[] line = Stream.concat(Stream.of("elb", "web"), Stream.of(words)).toArray(String[]::new);
-        return new CommandRunner(ThrottledFleetTest.options(line), Optional.empty(), shutdown);
+        return new CommandRunner(ThrottledFleetTest.options(line).commandSettings(), Optional.empty(), shutdown);
     }
 
     private int run(CommandRunner command) {
         RunResult result = ours.run(() -> command.run(() -> true));
-        ours.recordEnd(result, EtcdRetry.despiteSignals());
+        ours.recordEnd(result, StoreRetry.despiteSignals());
         return result.exit();
     }
 
@@ -109,10 +120,10 @@ class SlotClaimTest {
     @Test
     void oneThatIsGivenBackIsFreeAtOnce() {
         assertThat(ours.claim()).isTrue();
-        ours.releaseIfUnused(EtcdRetry.despiteSignals());
+        ours.releaseIfUnused(StoreRetry.despiteSignals());
 
         assertThat(theirs.claim()).isTrue();
-        ours.releaseIfUnused(EtcdRetry.despiteSignals());
+        ours.releaseIfUnused(StoreRetry.despiteSignals());
         assertThat(theirs.isFreeUntil(Instant.EPOCH))
                 .as("nobody gives back what is another's")
                 .isFalse();
@@ -124,7 +135,7 @@ class SlotClaimTest {
         assertThat(ours.claim()).isTrue();
 
         assertThatThrownBy(() -> run(broken)).isInstanceOf(NullPointerException.class);
-        ours.releaseIfUnused(EtcdRetry.despiteSignals());
+        ours.releaseIfUnused(StoreRetry.despiteSignals());
 
         assertThat(theirs.claim()).isFalse();
     }
@@ -185,7 +196,7 @@ class SlotClaimTest {
         assertThat(ours.claim()).isTrue();
         proxy.loseAnswer("lease/revoke").loseRequest("lease/revoke");
 
-        ours.releaseIfUnused(EtcdRetry.despiteSignals());
+        ours.releaseIfUnused(StoreRetry.despiteSignals());
 
         assertThat(theirs.claim()).isTrue();
     }
@@ -210,7 +221,7 @@ class SlotClaimTest {
         assertThat(claim(etcd.url(), brief).claim())
                 .as("it may have started, as far as anybody can tell")
                 .isFalse();
-        ours.releaseIfUnused(EtcdRetry.despiteSignals());
+        ours.releaseIfUnused(StoreRetry.despiteSignals());
         assertThat(claim(etcd.url(), brief).claim()).isTrue();
     }
 

@@ -147,7 +147,7 @@ class ClusterCronCacheTest extends ClusterCronScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"some prose", "[cache]\n\0\1\2", "{\n\"cache\": {}\n}"})
+    @ValueSource(strings = {"some prose", "<?xml version=\"1.0\"?>\n<cache/>", "{\n\"cache\": {}\n}"})
     void aFileThatIsNotAnIniFileIsRejected(String text) throws IOException {
         Files.writeString(folder.resolve(".clustercron.ini"), text);
 

@@ -188,7 +188,7 @@ class ClusterCronCampaignTest {
             String meant = "slot=" + slot.split("@")[1];
             long late = runs.stream()
                     .filter(run ->
-                            run.err().contains("has the slot") && !run.err().contains(meant))
+                            run.err().contains("claimed the slot") && !run.err().contains(meant))
                     .count();
             times.merge(slot, -(int) late, Integer::sum);
         });

@@ -1,0 +1,80 @@
+package io.github.rollcall.clustercron;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
+import io.github.rollcall.clustercron.internal.s3.S3JobStore;
+import io.github.rollcall.clustercron.internal.s3.S3Location;
+import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.tool.ExitCode;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of a job's slots, history and pause: etcd, or a prefix in S3. {@link StoreOptions} creates it. It connects at its first
+ * use, and {@link #close} closes that connection. Not thread-safe.
+ */
+@NullMarked
+public final class JobStorage implements AutoCloseable {
+    /** Where the choice of the store comes from. */
+    enum Source {
+        OPTION,
+        VARIABLE
+    }
+
+    private final Source source;
+    private final String value;
+    private final Supplier<EtcdConnection> connector;
+    private final Supplier<AwsClients> aws;
+    private @Nullable EtcdConnection connection;
+
+    JobStorage(Source source, String value, Supplier<EtcdConnection> connector, Supplier<AwsClients> aws) {
+        this.source = source;
+        this.value = value.strip();
+        this.connector = connector;
+        this.aws = aws;
+    }
+
+    static JobStorage inEtcd(Supplier<EtcdConnection> connector) {
+        return new JobStorage(Source.VARIABLE, "etcd", connector, () -> {
+            throw new IllegalStateException("etcd needs no AWS client");
+        });
+    }
+
+    boolean isSetByOption() {
+        return source == Source.OPTION;
+    }
+
+    /**
+     * Returns the place in S3, or empty for etcd.
+     *
+     * @throws RollcallException with {@link ExitCode#USAGE} if the option or the variable is malformed
+     */
+    Optional<S3Location> s3() {
+        return value.equals("etcd") || (value.isEmpty() && !isSetByOption())
+                ? Optional.empty()
+                : Optional.of(S3Location.parse(isSetByOption() ? "--store" : StoreOptions.VARIABLE, value));
+    }
+
+    JobStore open() {
+        Optional<S3Location> location = s3();
+        return location.isPresent() ? new S3JobStore(aws.get(), location.get()) : new EtcdJobStore(etcd());
+    }
+
+    EtcdConnection etcd() {
+        if (connection == null) {
+            connection = connector.get();
+        }
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.github.rollcall.clustercron.internal.election;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesResponse;
+
+/** Reads the instances of an Auto Scaling group as the members of an election. */
+@NullMarked
+public final class AutoScalingMembers {
+    private AutoScalingMembers() {}
+
+    /**
+     * Returns the name of an instance's group.
+     *
+     * @throws RollcallException with {@link ExitCode#CONFIG} if the instance is in no group
+     */
+    public static String groupOf(AwsClients aws, String instance) {
+        DescribeAutoScalingInstancesResponse response = AwsErrors.translate(
+                () -> client(aws).describeAutoScalingInstances(request -> request.instanceIds(instance)));
+        if (!response.hasAutoScalingInstances()) {
+            throw AwsErrors.foreign("no list of instances");
+        }
+        return response.autoScalingInstances().stream()
+                .filter(details -> instance.equals(details.instanceId()))
+                .map(AutoScalingInstanceDetails::autoScalingGroupName)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow(() -> new RollcallException(
+                        ExitCode.CONFIG, instance + " is not in an Auto Scaling group in " + aws.region()));
+    }
+
+    /**
+     * Returns the instances of a group.
+     *
+     * @throws RollcallException with {@link ExitCode#CONFIG} if there is no such group
+     */
+    public static List<MemberHealth> of(AwsClients aws, String name) {
+        DescribeAutoScalingGroupsResponse response = AwsErrors.translate(
+                () -> client(aws).describeAutoScalingGroups(request -> request.autoScalingGroupNames(name)));
+        if (!response.hasAutoScalingGroups()) {
+            throw AwsErrors.foreign("no list of groups");
+        }
+        AutoScalingGroup group = response.autoScalingGroups().stream()
+                .filter(found -> name.equals(found.autoScalingGroupName()))
+                .findFirst()
+                .orElseThrow(() -> new RollcallException(
+                        ExitCode.CONFIG,
+                        "not found: there is no Auto Scaling group " + Printable.quote(name) + " in " + aws.region()
+                                + "; check the name and the region"));
+        return group.instances().stream()
+                .map(instance ->
+                        member(instance.instanceId(), instance.lifecycleStateAsString(), instance.healthStatus()))
+                .toList();
+    }
+
+    /** Only a healthy instance in the state {@code InService} is eligible. AWS adds states from time to time. */
+    static MemberHealth member(@Nullable String id, @Nullable String lifecycle, @Nullable String health) {
+        if (id == null || lifecycle == null || health == null) {
+            throw AwsErrors.foreign("an instance without an ID, a lifecycle state or a health status");
+        }
+        State state = State.OUT_OF_SERVICE;
+        if (lifecycle.equals("InService") && health.equalsIgnoreCase("Healthy")) {
+            state = State.IN_SERVICE;
+        } else if (lifecycle.startsWith("Pending")) {
+            state = State.INITIAL;
+        }
+        return new MemberHealth(new Member(id, null), state, lifecycle, health);
+    }
+
+    private static AutoScalingClient client(AwsClients aws) {
+        return aws.client(AutoScalingClient.builder());
+    }
+}

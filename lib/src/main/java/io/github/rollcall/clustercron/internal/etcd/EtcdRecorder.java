@@ -1,0 +1,149 @@
+package io.github.rollcall.clustercron.internal.etcd;
+
+import io.github.rollcall.clustercron.internal.history.JobStatus;
+import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.history.RunRecord;
+import io.github.rollcall.clustercron.internal.history.StoredJson;
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.store.Recording;
+import io.github.rollcall.clustercron.internal.store.StoreRetry;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.etcd.EtcdTransaction;
+import io.github.rollcall.etcd.Lease;
+import io.github.rollcall.etcd.internal.lock.LeasedLock;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one run to the history of its job in etcd. A leased key shows that the run is alive. Thread-safe. */
+@NullMarked
+final class EtcdRecorder implements JobStore.Recorder {
+    private static final int ATTEMPTS_ON_CONFLICT = 20;
+
+    private final EtcdConnection etcd;
+    private final JobKeys keys;
+    private final LeasedLock running;
+    private final RunRecord started;
+    private final Recording recording;
+    private final Log log = Log.of("history");
+    private volatile boolean isStartRecorded;
+
+    /**
+     * Creates the recorder for a run that starts now.
+     *
+     * @param ttl how long the run counts as running after its node has died
+     */
+    EtcdRecorder(EtcdConnection etcd, RunIdentity run, Recording recording, Duration ttl) {
+        this.etcd = etcd;
+        this.keys = JobKeys.of(run.job());
+        this.running = new LeasedLock(etcd, keys.running(run.run()), run.toJson(), ttl);
+        this.started = new RunRecord(run.run(), run.instance(), StoredJson.now(), null);
+        this.recording = recording;
+    }
+
+    @Override
+    public void recordStart() {
+        try {
+            writeStartIfAlive(running.tryAcquire());
+        } catch (RollcallException e) {
+            log.warn("could not record the start of the run: " + e.getMessage());
+        }
+        running.keepRenewed(outcome -> {
+            try {
+                writeStartIfAlive(outcome);
+            } catch (RollcallException e) {
+                log.debug("could not record that the run is going: " + e.getMessage());
+            }
+        });
+    }
+
+    /** A reader must never find a started run without its leased key, because it would report the run as lost. */
+    private void writeStartIfAlive(LeasedLock.Outcome outcome) {
+        if (!isStartRecorded && outcome instanceof LeasedLock.Acquired) {
+            write(started);
+            isStartRecorded = true;
+        }
+    }
+
+    @Override
+    public void recordEnd(RunResult result, StoreRetry retry) {
+        running.stopRenewing();
+        retry.runOrWarn("could not record the result in the history", () -> write(started.ended(result)));
+        retry.runOrWarn("could not delete " + keys.running(started.run()) + ", which will expire", running::release);
+    }
+
+    /** Updates the status and the history in one transaction. It is safe to repeat after a lost response. */
+    private void write(RunRecord run) {
+        for (int attempt = 0; attempt < ATTEMPTS_ON_CONFLICT; attempt++) {
+            Optional<EtcdEntry> stored = etcd.get(keys.status());
+            boolean wasForgotten =
+                    isStartRecorded && stored.isEmpty() && recording.retention().isEmpty();
+            if (wasForgotten || tryWrite(run, stored)) {
+                return;
+            }
+        }
+        throw new RollcallException(ExitCode.TEMPORARY, "other runs keep changing " + keys.status());
+    }
+
+    private boolean tryWrite(RunRecord run, Optional<EtcdEntry> stored) {
+        Optional<JobStatus> readable = stored.flatMap(this::parse);
+        if (stored.isPresent() && readable.isEmpty()) {
+            // Only the status lists these keys, so nothing would ever delete them.
+            etcd.deleteAll(keys.historyPrefix());
+        }
+        JobStatus before = readable.orElseGet(() -> JobStatus.before(run));
+        // A run that outlasted a whole history of newer runs is not added again.
+        JobStatus added = isStartRecorded && readable.isPresent() ? before : before.withStart(run);
+        JobStatus updated = added.withEnd(run).with(recording.expectation());
+        Expiry expiry = expiry(stored, updated);
+        JobStatus after = updated.withRenewal(expiry.renewAt());
+
+        EtcdTransaction update = etcd.transaction()
+                .ifPutAt(keys.status(), stored.map(EtcdEntry::modRevision).orElse(0L))
+                .put(keys.status(), StoredJson.write(after), expiry.lease());
+        if (after.runs().contains(run.run())) {
+            update.put(keys.history(run.run()), StoredJson.write(run), expiry.lease());
+        }
+        Set<String> kept = Set.copyOf(after.runs());
+        before.runs().stream()
+                .filter(id -> !kept.contains(id))
+                .limit(JobStatus.KEPT_RUNS)
+                .forEach(id -> update.delete(keys.history(id)));
+        return update.commit().succeeded();
+    }
+
+    private Optional<JobStatus> parse(EtcdEntry entry) {
+        try {
+            return Optional.of(EtcdJobStore.read(entry, JobStatus.class));
+        } catch (RollcallException e) {
+            log.error(e.getMessage() + "; starting a new history");
+            return Optional.empty();
+        }
+    }
+
+    /** The lease of the records, where 0 means none, and the time from which a new lease is needed. */
+    private record Expiry(long lease, @Nullable Instant renewAt) {}
+
+    /** Runs share a lease for the first half of its life, so a frequent job does not create one lease per run. */
+    private Expiry expiry(Optional<EtcdEntry> stored, JobStatus status) {
+        Optional<Duration> retention = recording.retentionOf(status);
+        if (retention.isEmpty()) {
+            return new Expiry(0, null);
+        }
+        long lease = stored.map(EtcdEntry::lease).orElse(0L);
+        Instant renewAt = status.renewLeaseAt();
+        Instant now = StoredJson.now();
+        if (lease != 0 && renewAt != null && now.isBefore(renewAt)) {
+            return new Expiry(lease, renewAt);
+        }
+        return new Expiry(Lease.grant(etcd, retention.get().multipliedBy(2)).id(), now.plus(retention.get()));
+    }
+}

@@ -1,0 +1,115 @@
+package io.github.rollcall.clustercron.internal.run;
+
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A shell that stops the command if clustercron is killed. Nothing renews the lock of {@code --no-overlap} after that, so a
+ * command that continued could overlap the next run. The shell detects the death of clustercron as the end of its standard input.
+ */
+@NullMarked
+final class OrphanGuard {
+    /**
+     * Each line of the input lists the sessions of the run. The function {@code scan} finds their process groups, as
+     * {@link RunProcesses} does. The ten seconds between TERM and KILL must be well below the TTL of the lock.
+     */
+    private static final String SCRIPT =
+            """
+            sessions=
+            while read -r line; do
+              [ "$line" != released ] || exit
+              sessions=$line
+            done
+            [ -n "$sessions" ] || exit
+            scan() {
+              pids= groups= again=yes
+              while [ -n "$again" ]; do
+                again=
+                for file in /proc/[0-9]*/stat; do
+                  read -r stat <"$file" || continue
+                  pid=${stat%% *}
+                  set -f; set -- ${stat##*) }; set +f
+                  [ $# -gt 17 ] && [ "$1" != Z ] || continue
+                  case " $pids " in
+                    *" $pid "*) continue ;;
+                    *" $2 "*) sessions="$sessions $4" ;;
+                  esac
+                  case " $sessions " in *" $4 "*) pids="$pids $pid" again=yes ;; *) continue ;; esac
+                  case " $groups " in *" -$3 "*) ;; *) groups="$groups -$3" ;; esac
+                done
+              done
+              [ -n "$groups" ]
+            }
+            # A command that has only just started has no session yet.
+            scan || { sleep 1; scan; } || exit
+            kill -s TERM -- $groups
+            sleep 10 &
+            while kill -s 0 $!; do
+              sleep 1
+              scan || exit
+            done
+            for attempt in 1 2 3; do
+              kill -s KILL -- $groups
+              scan || exit
+            done
+            """;
+
+    private OutputStream shell;
+
+    private OrphanGuard(OutputStream shell) {
+        this.shell = shell;
+    }
+
+    /** Returns a guard that does nothing. */
+    static OrphanGuard none() {
+        return new OrphanGuard(OutputStream.nullOutputStream());
+    }
+
+    /** Starts the shell in its own session, so that a signal to clustercron's process group does not reach it. */
+    static OrphanGuard start() {
+        ProcessBuilder builder = new ProcessBuilder("/usr/bin/setsid", "/bin/sh", "-c", SCRIPT, "clustercron-guard")
+                .redirectOutput(Redirect.DISCARD)
+                .redirectError(Redirect.DISCARD);
+        builder.environment().clear();
+        builder.environment().put("PATH", "/usr/bin:/bin");
+        try {
+            return new OrphanGuard(builder.start().getOutputStream());
+        } catch (IOException e) {
+            warn(e);
+            return none();
+        }
+    }
+
+    /** Names the sessions to stop, instead of those that were named before. */
+    synchronized void watch(Set<Long> sessions) {
+        String line = sessions.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
+        try {
+            shell.write(line.getBytes(StandardCharsets.US_ASCII));
+            shell.flush();
+        } catch (IOException e) {
+            warn(e);
+        }
+    }
+
+    /** Lets the shell exit without sending a signal. */
+    synchronized void release() {
+        try (OutputStream input = shell) {
+            shell = OutputStream.nullOutputStream();
+            input.write("released\n".getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException exited) {
+            // The shell has exited already.
+        }
+    }
+
+    private static void warn(IOException e) {
+        Log.of("clustercron")
+                .warn("the command will not be stopped if clustercron is killed: " + RollcallException.reason(e));
+    }
+}

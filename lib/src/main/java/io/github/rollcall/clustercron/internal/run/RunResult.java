@@ -1,0 +1,23 @@
+package io.github.rollcall.clustercron.internal.run;
+
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How a run of a job ended on this node.
+ *
+ * @param exit the exit code of the last attempt, or the code for the reason why the command did not start
+ * @param attempts how often the command was started
+ * @param duration the time from the start of the first attempt to the end of the last one
+ * @param output the end of the output, or an empty string without {@code --keep-output}
+ */
+@NullMarked
+public record RunResult(int exit, int attempts, Duration duration, String output) {
+    public static RunResult notStarted(int exit) {
+        return new RunResult(exit, 0, Duration.ZERO, "");
+    }
+
+    public boolean hasStarted() {
+        return attempts > 0;
+    }
+}

@@ -1,0 +1,157 @@
+package io.github.rollcall.clustercron.internal.s3;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.clustercron.internal.history.Job;
+import io.github.rollcall.clustercron.internal.history.JobStatus;
+import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.history.RunRecord;
+import io.github.rollcall.clustercron.internal.s3.JobDocument.RunEntry;
+import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.store.Recording;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** The jobs below a prefix in S3. Conditional writes decide between nodes. */
+@NullMarked
+public final class S3JobStore implements JobStore {
+    private final StoreObjects objects;
+    private final S3Location location;
+
+    /** Creates the store without sending a request. */
+    public S3JobStore(AwsClients aws, S3Location location) {
+        this.objects = new StoreObjects(aws, location);
+        this.location = location;
+    }
+
+    @Override
+    public String name() {
+        return location.toString();
+    }
+
+    @Override
+    public Optional<String> holderOf(Slot slot) {
+        return objects.read(location.slot(slot)).map(S3Bucket.Text::text);
+    }
+
+    @Override
+    public Claim claim(Slot slot, RunIdentity run) {
+        return new S3Claim(objects, slot, run);
+    }
+
+    @Override
+    public Lock lock(RunIdentity run) {
+        throw location.noLocks();
+    }
+
+    @Override
+    public Recorder recorder(RunIdentity run, Optional<Slot> slot, Recording recording) {
+        return new S3Recorder(objects, run, slot, recording);
+    }
+
+    @Override
+    public boolean allowsSlotsOnly() {
+        return false;
+    }
+
+    @Override
+    public boolean isPaused(String job) {
+        return objects.read(location.paused(job)).isPresent();
+    }
+
+    @Override
+    public boolean hasRuns(String job) {
+        return objects.list(location.status(job)).stream()
+                .anyMatch(entry -> entry.key().equals(location.status(job)));
+    }
+
+    @Override
+    public Listing<Job> jobs() {
+        Set<String> keys =
+                objects.list(location.jobs()).stream().map(S3Bucket.Entry::key).collect(Collectors.toSet());
+        List<String> names = keys.stream()
+                .flatMap(key -> location.jobOf(key).stream())
+                .distinct()
+                .sorted()
+                .toList();
+        Listing<Job> jobs = new Listing<>(new ArrayList<>(), new ArrayList<>());
+        for (String name : names) {
+            try {
+                Optional.of(job(name, keys.contains(location.paused(name))))
+                        .filter(Job::exists)
+                        .ifPresent(jobs.found()::add);
+            } catch (RollcallException e) {
+                if (e.exit() != ExitCode.DATA) {
+                    throw e;
+                }
+                jobs.malformed().add(e);
+            }
+        }
+        return jobs;
+    }
+
+    @Override
+    public Job job(String name) {
+        return job(name, isPaused(name));
+    }
+
+    private Job job(String name, boolean isPaused) {
+        Instant now = Instant.now();
+        Optional<JobDocument> document = document(name).filter(found -> !found.hasExpired(now));
+        Set<String> alive = document.map(found -> found.aliveRuns(now)).orElse(Set.of());
+        return new Job(name, document.map(JobDocument::status), isPaused, alive);
+    }
+
+    private Optional<JobDocument> document(String job) {
+        String key = location.status(job);
+        return objects.read(key).map(stored -> objects.parse(key, stored, JobDocument.class));
+    }
+
+    @Override
+    public Listing<RunRecord> history(Job job) {
+        List<String> listed = job.status().map(JobStatus::runs).orElse(List.of());
+        List<RunRecord> runs = document(job.name()).map(JobDocument::entries).orElse(List.of()).stream()
+                .filter(entry -> listed.contains(entry.id()))
+                .map(entry -> withOutput(job.name(), entry))
+                .toList();
+        return new Listing<>(runs, List.of());
+    }
+
+    private RunRecord withOutput(String job, RunEntry entry) {
+        return entry.hasOutput()
+                ? objects.read(location.outputs(job) + entry.id())
+                        .map(output -> entry.run().withOutput(output.text()))
+                        .orElse(entry.run())
+                : entry.run();
+    }
+
+    @Override
+    public void pause(String job, String note) {
+        objects.create(location.paused(job), note);
+    }
+
+    @Override
+    public void resume(String job) {
+        objects.delete(location.paused(job));
+    }
+
+    /** The status is deleted last, so that the command can be repeated if it is interrupted. */
+    @Override
+    public void forget(String job) {
+        deleteOutputs(objects, job);
+        objects.delete(location.paused(job));
+        objects.delete(location.status(job));
+    }
+
+    static void deleteOutputs(StoreObjects objects, String job) {
+        objects.list(objects.location().outputs(job)).forEach(entry -> objects.delete(entry.key()));
+    }
+}

@@ -1,0 +1,93 @@
+package io.github.rollcall.clustercron.internal.s3;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.Encryption;
+import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.clustercron.internal.history.StoredJson;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** The requests of a job store to its bucket. A failure names the object. Thread-safe. */
+@NullMarked
+final class StoreObjects {
+    private final S3Bucket bucket;
+    private final S3Location location;
+
+    StoreObjects(AwsClients aws, S3Location location) {
+        this.bucket = new S3Bucket(aws, location.bucket(), new Encryption.BucketDefault());
+        this.location = location;
+    }
+
+    S3Location location() {
+        return location;
+    }
+
+    Optional<S3Bucket.Text> read(String key) {
+        return request("read", key, () -> bucket.read(key));
+    }
+
+    List<S3Bucket.Entry> list(String prefix) {
+        return request("list", prefix, () -> {
+            List<S3Bucket.Entry> entries = new ArrayList<>();
+            bucket.listAll(prefix, entries::add);
+            return entries;
+        });
+    }
+
+    void write(String key, String text) {
+        request("write", key, () -> bucket.write(key, text));
+    }
+
+    /** Creates an object. Returns false if it exists, which may be the effect of this very request. */
+    boolean create(String key, String text) {
+        return isApplied(key, request("write", key, () -> bucket.create(key, text)));
+    }
+
+    /** Replaces an object. Returns false if it has changed, which may be the effect of this very request. */
+    boolean replace(String key, String text, S3Bucket.Text expected) {
+        return isApplied(key, request("write", key, () -> bucket.replace(key, text, expected.etag())));
+    }
+
+    /** Deletes an object. Returns false if it has changed. */
+    boolean delete(String key, S3Bucket.Text expected) {
+        return isApplied(key, request("delete", key, () -> bucket.delete(key, expected.etag())));
+    }
+
+    void delete(String key) {
+        request("delete", key, () -> {
+            bucket.delete(key);
+            return true;
+        });
+    }
+
+    /**
+     * Parses an object.
+     *
+     * @throws RollcallException with {@link ExitCode#DATA} if it is malformed
+     */
+    <T extends Record> T parse(String key, S3Bucket.Text object, Class<T> type) {
+        return StoredJson.read(location.url(key), object.text(), type);
+    }
+
+    /** A conflict decides nothing, so it is a transient failure. */
+    private boolean isApplied(String key, S3Bucket.Outcome outcome) {
+        if (outcome instanceof S3Bucket.Outcome.Conflict) {
+            throw new RollcallException(ExitCode.TEMPORARY, "another request is changing " + location.url(key));
+        }
+        return outcome instanceof S3Bucket.Outcome.Applied;
+    }
+
+    private <T> T request(String verb, String key, Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (RollcallException e) {
+            throw new RollcallException(
+                    e.exit(), "cannot " + verb + " " + location.url(key) + ": " + e.getMessage(), e.getCause());
+        }
+    }
+}

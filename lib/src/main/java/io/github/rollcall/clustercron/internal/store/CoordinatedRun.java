@@ -1,0 +1,157 @@
+package io.github.rollcall.clustercron.internal.store;
+
+import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One run of a job that uses a store. It checks the pause, takes the lock and the slot, runs the command and records the result.
+ * Not thread-safe.
+ */
+@NullMarked
+public final class CoordinatedRun {
+    /** What a node waits for before it takes the job. The master waits for nothing. */
+    public record Turn(Instant opensAt, BooleanSupplier isEligible) {
+        public static final Turn NOW = new Turn(Instant.EPOCH, () -> true);
+    }
+
+    /** Whether the store lets this node use the job's keys beside its slots. */
+    private enum Access {
+        ALLOWED,
+        SLOTS_ONLY
+    }
+
+    private final JobStore store;
+    private final JobPlan plan;
+    private final RunIdentity identity;
+    private final Optional<SlotClaim> claim;
+    private final Optional<JobStore.Lock> lock;
+    private final Shutdown shutdown;
+    private final Log log = Log.of("clustercron");
+    private Access access = Access.ALLOWED;
+
+    public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown) {
+        this.store = store;
+        this.plan = plan;
+        this.shutdown = shutdown;
+        RunIdentity run = RunIdentity.create(plan.job(), instance);
+        identity = run;
+        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, shutdown));
+        lock = plan.isExclusive() ? Optional.of(store.lock(run)) : Optional.empty();
+    }
+
+    /**
+     * Runs the command if the store allows it.
+     *
+     * @param command runs the command, and is given the check to make before each retry
+     * @return empty if the run was skipped
+     * @throws RollcallException if the store fails before the command starts; it is never thrown afterwards
+     */
+    public Optional<RunResult> run(Turn turn, Function<BooleanSupplier, RunResult> command) {
+        boolean isAdmitted = false;
+        try {
+            isAdmitted = admit(turn);
+        } finally {
+            if (!isAdmitted) {
+                release(StoreRetry.despiteSignals());
+            }
+        }
+        if (!isAdmitted) {
+            return Optional.empty();
+        }
+        Optional<JobStore.Recorder> recorder = access == Access.ALLOWED
+                ? Optional.of(store.recorder(identity, plan.slot(), plan.recording()))
+                : Optional.empty();
+        recorder.ifPresent(JobStore.Recorder::recordStart);
+        Supplier<RunResult> attempts = () -> command.apply(this::mayRetry);
+        RunResult result = claim.map(c -> c.run(attempts)).orElseGet(attempts);
+
+        // These steps share one deadline, so an outage delays the exit only once.
+        StoreRetry retry = StoreRetry.despiteSignals();
+        release(retry);
+        claim.ifPresent(c -> c.recordEnd(result, retry));
+        recorder.ifPresent(r -> r.recordEnd(result, retry));
+        return Optional.of(result);
+    }
+
+    /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
+    private boolean admit(Turn turn) {
+        boolean standsBy = turn.opensAt().isAfter(Instant.now());
+        if (standsBy && isPausedAsFarAsKnown()) {
+            return false;
+        }
+        return claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)
+                && turn.isEligible().getAsBoolean()
+                && !isPaused(retry())
+                && lock.map(l -> l.acquire(retry())).orElse(true)
+                && claim.map(SlotClaim::claim).orElse(true)
+                && holdsLock()
+                && !shutdown.isRequested();
+    }
+
+    private boolean holdsLock() {
+        return lock.map(l -> l.isHeld(retry())).orElse(true);
+    }
+
+    /** A retry needs the lock if there is one. Otherwise an outage of the store does not prevent it. */
+    private boolean mayRetry() {
+        try {
+            return !isPausedAsFarAsKnown() && holdsLock();
+        } catch (RollcallException e) {
+            log.error("not retried: the lock cannot be confirmed: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Returns false if the store does not respond after a brief retry. */
+    private boolean isPausedAsFarAsKnown() {
+        try {
+            return isPaused(StoreRetry.within(Duration.ofSeconds(1), shutdown));
+        } catch (RollcallException e) {
+            log.debug("could not check whether the job is paused: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean isPaused(StoreRetry retry) {
+        if (access == Access.SLOTS_ONLY) {
+            return false;
+        }
+        boolean isPaused;
+        try {
+            isPaused = retry.get(() -> store.isPaused(identity.job()));
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED || claim.isEmpty() || !store.allowsSlotsOnly()) {
+                throw e;
+            }
+            // An etcd role that was written for version 0.2.0 may allow only the slots of one job.
+            log.warn("history and pause are not available; allow the etcd user to read and write /clustercron/: "
+                    + e.getMessage());
+            access = Access.SLOTS_ONLY;
+            return false;
+        }
+        if (isPaused) {
+            log.info("not run: the job is paused", "job", identity.job());
+        }
+        return isPaused;
+    }
+
+    private void release(StoreRetry retry) {
+        claim.ifPresent(c -> c.releaseIfUnused(retry));
+        lock.ifPresent(l -> l.release(retry));
+    }
+
+    private StoreRetry retry() {
+        return StoreRetry.within(StoreRetry.USUAL, shutdown);
+    }
+}

@@ -1,0 +1,68 @@
+package io.github.rollcall.clustercron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What follows from the options of a job, and the mistakes that every node reports before it calls AWS. */
+class CronOptionsTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "elb web --slot 1h true | '--slot' looks like an option; put all options before 'elb'",
+                "asg --job=secret web true | '--job' looks like an option; put all options before 'asg'",
+                "alb api -v true | '-v' looks like an option",
+                "--slot 0mo elb web true | expected 1mo to 99mo",
+                "--slot 1mo --grace 28d elb web true | expected less than --slot, 1mo",
+                "--skip-exit-code 256 elb web | expected 0 to 255",
+                "--store s3://bucket/cron --job a --no-overlap asg self true | S3 has no leases",
+                "--store s3://bucket/cron asg self true | --store requires --job or --slot",
+                "--store https://me:secret@bucket --job a asg self true | --store is not valid",
+                "--store s3://bucket/../a --job a asg self true | --store is not valid",
+                "--store= --job a asg self true | --store is not valid",
+                "jobs --store bucket | --store is not valid",
+            })
+    void aMistakeIsReportedBeforeAnyRequest(String line, String message) {
+        InProcess.Run run =
+                InProcess.script("ClusterCron").args(line.split(" ")).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).contains(message).doesNotContain("secret").hasLineCount(1);
+    }
+
+    @Test
+    void onlyTheHistoryOfAnUnnamedJobExpires() {
+        assertThat(ThrottledFleetTest.options("--slot=PT1H", "elb", "web", "true")
+                        .historyRetention())
+                .contains(Duration.ofDays(7).plusHours(2));
+        assertThat(ThrottledFleetTest.options("--slot=PT1H", "--job=a", "elb", "web")
+                        .historyRetention())
+                .isEmpty();
+        assertThat(ThrottledFleetTest.options("--slot=PT1H", "--expect-every=PT2H", "elb", "web", "true")
+                        .historyRetention())
+                .isEmpty();
+    }
+
+    @Test
+    void theOptionChoosesTheZoneAndTheDefaultIsUtc() {
+        Instant start = Instant.parse("2026-07-01T23:30:00Z");
+
+        assertThat(keyAt(start, "--time-zone=europe/berlin")).isEqualTo("/clustercron/a/2026-07-01T22:00:00Z");
+        assertThat(keyAt(start, "-o")).isEqualTo("/clustercron/a/2026-07-01T00:00:00Z");
+    }
+
+    private static String keyAt(Instant start, String option) {
+        return ThrottledFleetTest.options("--slot=PT24H", "--job=a", option, "elb", "web")
+                .slotAt(start)
+                .orElseThrow()
+                .span()
+                .key();
+    }
+}

@@ -1,0 +1,69 @@
+package io.github.rollcall.clustercron.internal.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.store.StoreRetry;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.harness.EtcdProxy;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.tool.Shutdown;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The lock of {@code --no-overlap} in a real etcd. */
+class OverlapLockTest {
+    private static final Duration LONG = Duration.ofSeconds(90);
+    private static final String KEY = "/clustercron/.jobs/import/lock";
+
+    private final EtcdServer etcd = EtcdServer.start();
+
+    @AfterEach
+    void stop() {
+        etcd.close();
+    }
+
+    private static OverlapLock lock(EtcdConnection connection, Duration ttl) {
+        return new OverlapLock(connection, RunIdentity.create("import", "i-1"), ttl);
+    }
+
+    private static StoreRetry retry() {
+        return StoreRetry.within(LONG, Shutdown.byCode());
+    }
+
+    @Test
+    void theLockIsRenewedWhileItsNodeLivesAndThenExpires() {
+        EtcdProxy proxy = EtcdProxy.before(etcd);
+        try (EtcdConnection dying = EtcdServer.connect(proxy.url());
+                EtcdConnection direct = etcd.connect()) {
+            OverlapLock first = lock(dying, Duration.ofSeconds(6));
+            OverlapLock second = lock(direct, EtcdJobStore.TTL);
+            assertThat(first.acquire(retry())).isTrue();
+            // Eight renewals take longer than the TTL.
+            await().atMost(LONG).until(() -> proxy.done("kv/txn") > 8);
+            assertThat(second.acquire(retry())).isFalse();
+
+            proxy.close();
+
+            await().atMost(LONG).until(() -> second.acquire(retry()));
+            second.release(retry());
+            first.release(StoreRetry.within(Duration.ZERO, Shutdown.byCode()));
+        }
+    }
+
+    @Test
+    void aLostResponseDoesNotLockARunOutOfItsOwnLock() {
+        try (EtcdProxy proxy = EtcdProxy.before(etcd);
+                EtcdConnection connection = EtcdServer.connect(proxy.url())) {
+            proxy.loseAnswer("lease/grant").loseAnswer("kv/txn").loseAnswer("lease/revoke");
+            OverlapLock lock = lock(connection, EtcdJobStore.TTL);
+
+            assertThat(lock.acquire(retry())).isTrue();
+            lock.release(retry());
+
+            assertThat(etcd.all(KEY)).isEmpty();
+        }
+    }
+}
