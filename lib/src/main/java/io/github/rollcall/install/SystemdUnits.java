@@ -18,6 +18,7 @@ final class SystemdUnits {
     static final Path BIN = Path.of("/usr/local/bin");
 
     private static final Map<String, List<String>> OF_TOOLS = Map.of(
+            "clustercron", List.of("clustercron@.timer", "clustercron@.service"),
             "elb-presence", List.of("elb-presence@.service", "server-with-presence.service"),
             "etcd-presence", List.of("etcd-presence.service"),
             "lbmanager", List.of("lbmanager.service", "lbmanager-announce@.service"),
@@ -27,7 +28,7 @@ final class SystemdUnits {
 
     private SystemdUnits() {}
 
-    /** Returns the file names of a tool's units. A tool that cron starts has none. */
+    /** Returns the file names of a tool's units. */
     static List<String> of(String tool) {
         return OF_TOOLS.getOrDefault(tool, List.of());
     }
