@@ -1,5 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//DESCRIPTION clustercron beside awscli one-liners for the same question, and etcdctl lock for --slot.
+//DESCRIPTION clustercron beside awscli one-liners for the same question, etcdctl lock for --slot, and boto3 for a slot
+// in S3.
 //JAVA 17+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
@@ -11,6 +12,7 @@
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:route53
+//DEPS software.amazon.awssdk:s3
 //DEPS software.amazon.awssdk:url-connection-client
 //DEPS org.wiremock:wiremock:3.13.2
 //DEPS org.awaitility:awaitility:4.3.0
@@ -29,6 +31,7 @@ import java.util.Map;
 import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+import software.amazon.awssdk.services.s3.S3Client;
 
 class ClusterCronBench {
     private static final String AWS_ELB =
@@ -46,6 +49,37 @@ class ClusterCronBench {
                     + " \"TargetHealthDescriptions[?TargetHealth.State=='healthy'].Target.Id\" | tr '\\t' '\\n' | sort |"
                     + " head -n 1)\" = \"$2\" ]";
 
+    /** Elects in the own group, honors a pause, claims the hour, records the run, and looks for old slots, as clustercron does. */
+    private static final String BOTO3_SLOT =
+            """
+            import boto3, json, subprocess, sys, time
+            me, job = sys.argv[1:3]
+            scaling, s3 = boto3.client("autoscaling"), boto3.client("s3")
+            name = scaling.describe_auto_scaling_instances(InstanceIds=[me])["AutoScalingInstances"][0]["AutoScalingGroupName"]
+            nodes = scaling.describe_auto_scaling_groups(AutoScalingGroupNames=[name])["AutoScalingGroups"][0]["Instances"]
+            if me != min(n["InstanceId"] for n in nodes if n["LifecycleState"] == "InService" and n["HealthStatus"] == "Healthy"):
+                sys.exit(1)
+            def read(key):
+                try:
+                    return s3.get_object(Bucket="jobs", Key=key)
+                except s3.exceptions.NoSuchKey:
+                    return None
+            def record(event):
+                old = read(f"boto3/jobs/{job}/status")
+                events = json.load(old["Body"]) if old else []
+                condition = {"IfMatch": old["ETag"]} if old else {"IfNoneMatch": "*"}
+                s3.put_object(Bucket="jobs", Key=f"boto3/jobs/{job}/status", Body=json.dumps(events[-99:] + [event]), **condition)
+            if read(f"boto3/jobs/{job}/paused"):
+                sys.exit(1)
+            s3.put_object(Bucket="jobs", Key=f"boto3/slots/{job}/{int(time.time() // 3600)}", Body=me, IfNoneMatch="*")
+            record({"started": time.time(), "node": me})
+            code = subprocess.call(["true"])
+            record({"exit": code})
+            for old in s3.list_objects_v2(Bucket="jobs", Prefix=f"boto3/slots/{job}/")["Contents"][:-5]:
+                s3.delete_object(Bucket="jobs", Key=old["Key"])
+            sys.exit(code)
+            """;
+
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
         Measurements measured = new Measurements();
@@ -61,11 +95,15 @@ class ClusterCronBench {
             String arn = moto.arn(api);
             moto.elbv2.registerTargets(r -> r.targetGroupArn(arn)
                     .targets(TargetDescription.builder().id(id).build()));
+            moto.loopbackGroup("workers", 41, 1);
+            String worker = moto.group("workers").get(0);
+            moto.client(S3Client.builder().forcePathStyle(true)).createBucket(r -> r.bucket("jobs"));
             for (int run = -1; run < runs; run++) {
                 System.err.println(
                         run < 0 ? "clustercron: warming up" : "clustercron: run " + (run + 1) + " of " + runs);
-                for (Map.Entry<String, ToolRunner> c :
-                        contestants(caches, id, web, api, arn, "run" + run).entrySet()) {
+                Map<String, ToolRunner> all = contestants(caches, id, web, api, arn, "run" + run);
+                all.putAll(inGroup(worker, "run" + run));
+                for (Map.Entry<String, ToolRunner> c : all.entrySet()) {
                     ToolRunner tool = c.getValue()
                             .aws(aws.url())
                             .env("AWS_DEFAULT_REGION", Moto.REGION)
@@ -115,6 +153,18 @@ class ClusterCronBench {
         if (isThere(etcdctl())) {
             map.put("slot: etcdctl lock true", ToolRunner.command(etcdctl(), "lock", job, "true"));
         }
+        return map;
+    }
+
+    private static Map<String, ToolRunner> inGroup(String id, String job) {
+        ToolRunner java = ToolRunner.installed("clustercron").args("--instance-id", id);
+        Map<String, ToolRunner> map = new LinkedHashMap<>();
+        map.put("asg self: installed clustercron", java.args("asg", "self"));
+        map.put(
+                "S3 slot: installed clustercron",
+                java.args("--store", "s3://jobs/cron", "--slot", "1h", "--job", job, "asg", "self", "true"));
+        // The Python of moto has a boto3 that is new enough for conditional writes.
+        map.put("S3 slot: python3 and boto3", ToolRunner.command(Servers.pythonOfMoto(), "-c", BOTO3_SLOT, id, job));
         return map;
     }
 
