@@ -13,6 +13,8 @@ import io.github.rollcall.etcdcluster.internal.observe.PeerTls;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.HttpCall;
+import io.github.rollcall.tool.internal.http.HttpReply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -181,26 +183,12 @@ final class Prober implements AutoCloseable {
 
     /** @param parse is given the cluster's id and the body */
     private <T> T get(URI url, BiFunction<String, String, T> parse) throws IOException {
-        HttpURLConnection http = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
-        if (http instanceof HttpsURLConnection https) {
-            tls.apply(https);
+        HttpReply reply = HttpCall.get(url, timeout).sizeLimit(LARGEST_ANSWER).tls(https -> tls.apply(https)).send();
+        if (reply.status() != 200) {
+            throw new IllegalStateException(
+                    "HTTP " + reply.status() + (reply.status() == 400 ? "; the port may require https" : ""));
         }
-        http.setConnectTimeout((int) timeout.toMillis());
-        http.setReadTimeout((int) timeout.toMillis());
-        http.setInstanceFollowRedirects(false);
-        try {
-            int status = http.getResponseCode();
-            if (status != 200) {
-                throw new IllegalStateException(
-                        "HTTP " + status + (status == 400 ? "; the port may require https" : ""));
-            }
-            try (InputStream body = http.getInputStream()) {
-                String text = new String(body.readNBytes(LARGEST_ANSWER), StandardCharsets.UTF_8);
-                return parse.apply(http.getHeaderField("X-Etcd-Cluster-Id"), text);
-            }
-        } finally {
-            http.disconnect();
-        }
+        return parse.apply(reply.header("X-Etcd-Cluster-Id").orElse(null), reply.text());
     }
 
     private PortState state(String url) {
