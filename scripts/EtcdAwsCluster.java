@@ -165,9 +165,15 @@ class EtcdAwsCluster extends Tool {
         }
         AwsClients clients = aws.clients(identity.metadata());
         Optional<BackupStore> store = backups.store(clients);
+        if (store.isEmpty()) {
+            backups.warnAboutUnused(spec.commandLine().getParseResult().matchedOptionsSet().stream()
+                    .map(option -> option.longestName())
+                    .toList());
+        }
         if (mode.backup || mode.listBackups) {
             check(store.isPresent(), (mode.backup ? "--backup" : "--list-backups") + " requires --backup-url");
-            return useBackups(backups.service(store.get(), etcd), clients);
+            return useBackups(
+                    backups.service(store.get(), etcd, clients, cluster.group()).forOneRun(), clients);
         }
         if (mode.verifyBackup != null) {
             check(store.isPresent(), "--verify-backup requires --backup-url");
@@ -177,7 +183,7 @@ class EtcdAwsCluster extends Tool {
         InstanceIdentity me = mode.client || isProxy ? null : identity.instance();
         EtcdClusterService service = service(me, clients, stopOnSignals());
         if (mode.watch) {
-            return watch(service, store.map(s -> backups.service(s, etcd)), clients);
+            return watch(service, store.map(s -> backups.service(s, etcd, clients, cluster.group())), clients);
         }
         Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
         if (dryRun) {

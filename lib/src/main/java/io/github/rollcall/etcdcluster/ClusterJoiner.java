@@ -51,7 +51,8 @@ final class ClusterJoiner implements AutoCloseable {
         InstalledEtcd installed = new InstalledEtcd(options.variables());
         preflight = new Preflight(installed, options.variables(), observer.prober()::databaseSize, observer.log());
         restorer = new Restorer(store, options, installed, preflight, shutdown);
-        origins = new OriginChooser(store, options.restore(), restorer::bumpFor, shutdown::nanoTime);
+        origins = new OriginChooser(
+                store, options.restore(), restorer::bumpFor, new FormerCluster(observer), shutdown::nanoTime);
         bootstrap = new Bootstrap(observer, origins, shutdown);
         if (mode == Mode.START) {
             installed.prefetchVersion();
@@ -194,7 +195,8 @@ final class ClusterJoiner implements AutoCloseable {
             return Optional.empty();
         }
         age.check();
-        restorer.commit(view, decision);
+        long revision = restorer.commit(view, decision);
+        origins.recordRestore(view, decision, revision);
         return Optional.of(environment);
     }
 

@@ -37,7 +37,7 @@ record DataDirectory(
     static final DataDirectory NO_DATA = new DataDirectory(false, 0, 0, new EtcdMembership(0, List.of()), false);
 
     private static final int LARGEST_FIRST_RECORDS = 4096;
-    private static final String DATABASE = "member/snap/db";
+    static final String DATABASE = "member/snap/db";
 
     /**
      * Looks at one, also while etcd runs. @param walDir etcd's {@code --wal-dir}, or null for the usual place

@@ -110,7 +110,8 @@ public record EtcdClusterService(
     private <T> T inBackground(Mode mode, @Nullable BackupStore store, BiFunction<DecisionLog, ClusterJoiner, T> work) {
         options.check();
         if (mode == Mode.START && store == null && options.restore().needsStore()) {
-            throw new RollcallException(ExitCode.USAGE, "--restore needs --backup-url, which names the backup store");
+            throw new RollcallException(
+                    ExitCode.USAGE, "--restore needs --backup-url or ROLLCALL_BACKUP_URL, which name the backup store");
         }
         etcd.login();
         CompletableFuture<T> result = CompletableFuture.supplyAsync(

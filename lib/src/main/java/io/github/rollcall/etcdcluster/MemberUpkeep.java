@@ -4,6 +4,8 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.observe.ObservationAge;
 import io.github.rollcall.tool.RollcallException;
@@ -57,6 +59,21 @@ public final class MemberUpkeep implements AutoCloseable {
     public boolean hasData() {
         ClusterOptions options = service.options();
         return DataDirectory.read(options.dataDir(), options.walDir()).isInitialised();
+    }
+
+    /**
+     * Backs up the database file in this node's data directory, for a member whose etcd cannot send a snapshot.
+     *
+     * @param backups receives the file
+     * @return the stored backup, or empty if this node has no data or the store already has that data
+     */
+    public Optional<Backup> rescueDatabase(BackupService backups) {
+        ClusterOptions options = service.options();
+        DataDirectory data = DataDirectory.read(options.dataDir(), options.walDir());
+        return data.isInitialised()
+                ? backups.rescue(
+                        options.dataDir().resolve(DataDirectory.DATABASE), data.membersOnDisk(), data.memberId())
+                : Optional.empty();
     }
 
     /** Reads the group's desired capacity from AWS. It is 0 if the group is scaled to zero or is being deleted. */

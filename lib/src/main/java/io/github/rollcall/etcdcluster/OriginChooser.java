@@ -3,10 +3,17 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
+import io.github.rollcall.etcdcluster.backup.internal.history.History;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.Latest;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.decide.Origin;
-import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
+import io.github.rollcall.etcdcluster.internal.restore.RestorePlans;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,17 +30,25 @@ final class OriginChooser {
     /** How long a listing is reused while the founders wait for each other. */
     private static final Duration FRESH = Duration.ofSeconds(4);
 
-    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
-
     private static final Origin UNREAD = new Origin.Blocked(
             "has not listed the backups yet",
             new Decision.WaitForBoot("the backups have not been listed yet", "run the command again"));
 
-    private final @Nullable BackupStore store;
+    /** What exists outside this node's group. */
+    interface Surroundings {
+        boolean groupExists(String name);
+
+        /** Returns a phrase that names one of the recorded members if it may still be serving the cluster. */
+        Optional<String> survivor(ClusterView view, long clusterId, Provenance provenance);
+    }
+
+    private final @Nullable HistoryReader reader;
     private final RestoreChoice choice;
     private final ToLongFunction<Backup> bump;
+    private final Surroundings surroundings;
     private final LongSupplier nanoTime;
-
+    private final DecisionLog log = new DecisionLog("restore");
+    private Histories listed = new Histories(List.of(), List.of());
     private Origin current;
     private long validUntil;
 
@@ -41,15 +56,20 @@ final class OriginChooser {
      * Creates a chooser that has not read the store yet.
      *
      * @param store null without {@code --backup-url}
-     * @param bump returns the revision bump for a backup, and throws if this node cannot restore that backup
+     * @param bump returns 0 if this node cannot raise the revision, and throws if it cannot restore the backup at all
      */
     OriginChooser(
-            @Nullable BackupStore store, RestoreChoice choice, ToLongFunction<Backup> bump, LongSupplier nanoTime) {
-        this.store = choice instanceof RestoreChoice.Never ? null : store;
+            @Nullable BackupStore store,
+            RestoreChoice choice,
+            ToLongFunction<Backup> bump,
+            Surroundings surroundings,
+            LongSupplier nanoTime) {
+        this.reader = store == null || choice instanceof RestoreChoice.Never ? null : new HistoryReader(store);
         this.choice = choice;
         this.bump = bump;
+        this.surroundings = surroundings;
         this.nanoTime = nanoTime;
-        current = this.store == null ? new Origin.Empty() : UNREAD;
+        current = reader == null ? new Origin.Empty() : UNREAD;
         validUntil = nanoTime.getAsLong();
     }
 
@@ -65,9 +85,10 @@ final class OriginChooser {
 
     /** Reads the store and returns the origin. A failure blocks the founding; it never counts as an empty store. */
     Origin fresh(ClusterView view) {
-        if (store != null) {
+        if (reader != null) {
             try {
-                current = choose(store, view);
+                listed = reader.read();
+                current = choose(reader, view);
             } catch (RollcallException failure) {
                 current = new Origin.Blocked(
                         "cannot list or restore the backups (see its log)",
@@ -78,58 +99,124 @@ final class OriginChooser {
         return current;
     }
 
-    private Origin choose(BackupStore backups, ClusterView view) {
-        if (choice instanceof RestoreChoice.Named named) {
-            return backups.find(named.key()).map(this::restoring).orElseGet(() -> missing(backups, named));
+    /**
+     * Starts the restored cluster's history in the store. A failure is only a warning, because the role may have read access only.
+     * The cluster's first backup then starts the history.
+     *
+     * @param revision the revision at which the cluster starts
+     */
+    void recordRestore(ClusterView view, Decision.Restore restore, long revision) {
+        Origin.FromBackup origin = restore.origin();
+        EtcdMembership founders = RestorePlans.founders(restore.initialCluster(), view.foundingToken());
+        if (reader == null || listed.ofCluster(founders.clusterId()).isPresent()) {
+            return;
         }
-        List<Backup> all = backups.list();
-        Optional<Backup> newest = Backup.latest(all);
-        if (newest.isEmpty()) {
+        String group = Provenance.label(view.group().name());
+        long number = listed.highestNumber() + 1;
+        String retention = listed.ofGroup(group)
+                .or(() -> listed.of(origin.backup()))
+                .map(history -> history.provenance().retention())
+                .orElse("");
+        Provenance provenance =
+                new Provenance(group, number, number, origin.backup().key(), founders.members(), retention, false);
+        try {
+            reader.write(new RestoreRecord(
+                    founders.clusterId(), revision, origin.bump(), origin.attempt(), Instant.now(), provenance));
+        } catch (RollcallException e) {
+            log.warn(
+                    "cannot record the restore in the store; take a backup as soon as the cluster serves",
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Origin choose(HistoryReader backups, ClusterView view) {
+        HistoryStore store = backups.store();
+        if (choice instanceof RestoreChoice.Named named) {
+            Optional<Backup> backup = store.locate(named.key());
+            return backup.isEmpty()
+                    ? missing(store, named)
+                    : ofStartedFounders(store, view, backup).orElseGet(() -> restoring(backups, view, backup.get()));
+        }
+        if (listed.all().isEmpty()) {
+            reportEmpty(store);
             return new Origin.Empty();
         }
         if (choice instanceof RestoreChoice.Latest) {
-            return restoredByStartedFounders(all, view).orElseGet(() -> latest(newest.get()));
+            return ofStartedFounders(store, view, Optional.empty())
+                    .orElseGet(() -> restoring(backups, view, latest(store, view)));
         }
         return new Origin.Blocked(
                 "needs --restore",
-                new Decision.Refuse("no instance has data, but " + backups.url() + " has backups; the newest is "
-                        + newest.get().describe() + ". On every node, use either --restore latest (or --restore KEY)"
-                        + " to restore a backup, or --restore never to found an empty cluster"));
+                new Decision.Refuse(
+                        "no instance has data, but " + store.url() + " has backups; " + describeLatest(store, view)
+                                + ". On every node, use either --restore latest (or --restore KEY) to restore a backup, or --restore"
+                                + " never to found an empty cluster"));
     }
 
-    /** A founder that was killed has to restore what the other founders restored, even if a newer backup has appeared since. */
-    private Optional<Origin> restoredByStartedFounders(List<Backup> all, ClusterView view) {
-        for (EtcdMembership founders : view.unstartedLists()) {
-            for (Backup backup : all) {
-                for (long amount : List.of(RestoreCommand.REVISION_BUMP, 0L)) {
-                    if (founders.isFounding(new Origin.FromBackup(backup, amount).token(view.token()))) {
-                        return Optional.of(restoring(backup));
-                    }
-                }
-            }
+    private Backup latest(HistoryStore store, ClusterView view) {
+        return Latest.of(listed, store, view.group().name(), surroundings::groupExists)
+                .orElseThrow();
+    }
+
+    private String describeLatest(HistoryStore store, ClusterView view) {
+        try {
+            return "the newest is " + latest(store, view).describe();
+        } catch (RollcallException e) {
+            return String.valueOf(e.getMessage());
         }
-        return Optional.empty();
     }
 
-    /** A backup from a host with a wrong clock would stay the newest for a long time, however old its data is. */
-    private Origin latest(Backup newest) {
-        if (newest.time().isAfter(Instant.now().plus(CLOCK_SKEW))) {
+    private void reportEmpty(BackupStore store) {
+        String where = "there are no backups in " + store.url();
+        if (listed.otherObjects().isEmpty()) {
+            log.report("no backup found", where);
+        } else {
+            log.warn(
+                    "no backup found",
+                    where + ", but it holds other objects, such as " + String.join(", ", listed.otherObjects())
+                            + "; check the backup URL. To restore a snapshot with another name, use --restore KEY");
+        }
+    }
+
+    private Optional<Origin> ofStartedFounders(HistoryStore store, ClusterView view, Optional<Backup> named) {
+        RestorePlans plans = new RestorePlans(listed, view.token());
+        return view.unstartedLists().stream()
+                .flatMap(founders -> plans.ofStarted(founders, named, store::locate).stream())
+                .findFirst()
+                // With another etcd version, this node must not reach the same token.
+                .map(origin -> (bump.applyAsLong(origin.backup()) > 0) == (origin.bump() > 0)
+                        ? origin
+                        : plan(view, origin.backup()));
+    }
+
+    private Origin restoring(HistoryReader backups, ClusterView view, Backup backup) {
+        Optional<String> survivor = surroundings.survivor(view, backup.clusterId(), backups.provenance(backup));
+        // A later cluster can have replaced the backup's members, or the cluster that the backup comes from.
+        for (History history :
+                listed.successorsOf(backup, Provenance.label(view.group().name()))) {
+            survivor = survivor.or(() -> surroundings.survivor(view, history.clusterId(), history.provenance()));
+        }
+        if (survivor.isPresent()) {
             return new Origin.Blocked(
-                    "needs --restore KEY",
-                    new Decision.Refuse("--restore latest: the newest backup, " + newest.describe()
-                            + ", is dated in the future; check the clocks, and choose a backup with --restore KEY"));
+                    "has found a member of the old cluster outside the group",
+                    new Decision.Wait(
+                            "nothing is restored, because the member " + survivor.get() + " outside this group; a"
+                                    + " restore would create a second cluster. Attach that instance to the group, or stop its etcd if"
+                                    + " its data is obsolete"));
         }
-        return restoring(newest);
+        return plan(view, backup);
     }
 
-    private Origin restoring(Backup backup) {
-        return new Origin.FromBackup(backup, bump.applyAsLong(backup));
+    private Origin plan(ClusterView view, Backup backup) {
+        return new RestorePlans(listed, view.token())
+                .plan(backup, bump.applyAsLong(backup) > 0, Optional.ofNullable(view.firstList()));
     }
 
     private static Origin missing(BackupStore backups, RestoreChoice.Named named) {
         return new Origin.Blocked(
                 "cannot find the backup that --restore names",
-                new Decision.Refuse("--restore " + named.key() + ": there is no such backup in " + backups.url()
-                        + "; use latest, never, or a key that --list-backups prints"));
+                new Decision.Refuse(
+                        "--restore " + named.key() + ": there is no such backup in " + backups.url()
+                                + "; use latest, never, a key that --list-backups prints, or the key of a snapshot in that bucket"));
     }
 }

@@ -16,15 +16,11 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.http.HttpCall;
 import io.github.rollcall.tool.internal.http.HttpReply;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +32,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import javax.net.ssl.HttpsURLConnection;
 
 /**
  * Finds out what is at the places where an etcd may be, all at once. The connection to a member's client port is kept for the
@@ -183,7 +178,10 @@ final class Prober implements AutoCloseable {
 
     /** @param parse is given the cluster's id and the body */
     private <T> T get(URI url, BiFunction<String, String, T> parse) throws IOException {
-        HttpReply reply = HttpCall.get(url, timeout).sizeLimit(LARGEST_ANSWER).tls(https -> tls.apply(https)).send();
+        HttpReply reply = HttpCall.get(url, timeout)
+                .sizeLimit(LARGEST_ANSWER)
+                .tls(https -> tls.apply(https))
+                .send();
         if (reply.status() != 200) {
             throw new IllegalStateException(
                     "HTTP " + reply.status() + (reply.status() == 400 ? "; the port may require https" : ""));

@@ -113,12 +113,7 @@ public final class RestoreDrill {
     }
 
     private Backup resolve(String choice) {
-        Optional<Backup> found = choice.equals("latest")
-                ? Backup.latest(backups.store().list())
-                : backups.store().find(choice);
-        return found.orElseThrow(() -> new RollcallException(
-                ExitCode.CONFIG,
-                "there is no backup '" + choice + "' in " + backups.store().url() + "; see --list-backups"));
+        return backups.resolve(choice, Optional.ofNullable(cluster.group()));
     }
 
     private static RestoreCommand commandFor(Backup backup, InstalledEtcd installed) {

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseSummary;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
@@ -33,7 +36,7 @@ final class Restorer implements AutoCloseable {
     private static final int LONGEST_REASON = 300;
 
     /** Restored data that is ready to be moved into place. The token identifies the backup and the bump. */
-    private record Staged(String token, String initialCluster, RestoreStaging area) {}
+    private record Staged(String token, String initialCluster, RestoreStaging area, DatabaseSummary data) {}
 
     private final @Nullable BackupStore store;
     private final ClusterOptions options;
@@ -74,7 +77,7 @@ final class Restorer implements AutoCloseable {
         }
     }
 
-    /** Returns the revision bump that this node would apply. Throws a configuration error if it cannot restore the backup. */
+    /** Returns the smallest revision bump that this node would apply. Throws a configuration error if it cannot restore the backup. */
     long bumpFor(Backup backup) {
         EtcdVersion own = command().version();
         Optional<EtcdVersion> writer = EtcdVersion.find(backup.etcdVersion());
@@ -118,15 +121,16 @@ final class Restorer implements AutoCloseable {
         long begun = shutdown.nanoTime();
         try {
             RestoreStaging area = RestoreStaging.open(options.dataDir(), options.walDir());
+            DatabaseSummary data;
             try {
-                download(backup, area.snapshot());
+                data = download(backup, area.snapshot());
                 run(arguments(view, restore, area), area.output(), backup);
                 area.seal();
             } catch (IOException | RuntimeException e) {
                 area.close();
                 throw e;
             }
-            staged = Optional.of(new Staged(view.foundingToken(), restore.initialCluster(), area));
+            staged = Optional.of(new Staged(view.foundingToken(), restore.initialCluster(), area, data));
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.TEMPORARY, "cannot restore " + backup.key(), e);
         }
@@ -134,9 +138,13 @@ final class Restorer implements AutoCloseable {
         elapsed = elapsed.plusNanos(shutdown.nanoTime() - begun);
     }
 
-    private void download(Backup backup, Path file) {
+    private DatabaseSummary download(Backup backup, Path file) throws IOException {
         try {
             requireNonNull(store).download(backup, file);
+            return DatabaseCheck.check(file);
+        } catch (DamagedDatabaseException e) {
+            throw new RollcallException(
+                    ExitCode.DATA, "the backup " + backup.key() + " is damaged: " + e.getMessage(), e);
         } catch (RollcallException failure) {
             if (failure.exit() != ExitCode.DATA) {
                 throw failure;
@@ -200,12 +208,13 @@ final class Restorer implements AutoCloseable {
         }
     }
 
-    /** Moves the staged data into place. From then on this node is a member with data. */
-    void commit(ClusterView view, Decision.Restore restore) {
+    /** Moves the staged data into place, and returns its revision. From then on this node is a member with data. */
+    long commit(ClusterView view, Decision.Restore restore) {
         if (shutdown.isRequested()) {
             throw ClusterJoiner.stopped();
         }
         Backup backup = restore.origin().backup();
+        DatabaseSummary data = staged.orElseThrow().data();
         try {
             staged.orElseThrow().area().commit();
         } catch (IOException e) {
@@ -214,12 +223,23 @@ final class Restorer implements AutoCloseable {
             close();
         }
         long bump = restore.origin().bump();
-        Log.of(view.id()).info("restore done", "key", backup.key(), "revision", backup.revision(), "bump", bump);
+        Log.of(view.id()).info("restore done", "key", backup.key(), "revision", data.revision(), "bump", bump);
         if (bump == 0) {
             Log.of(view.id())
                     .warn(command().program() + " " + command().version() + " cannot raise the revision; restart"
                             + " clients that watch or cache keys");
         }
+        data.alarms().stream().map(DatabaseSummary.Alarm::type).distinct().forEach(alarm -> Log.of(view.id())
+                .warn("the backup contains a " + alarm + " alarm, so the restored cluster rejects writes; when it has"
+                        + " started, " + remedy(alarm)));
+        return data.revision() + bump;
+    }
+
+    private static String remedy(String alarm) {
+        return alarm.equals("NOSPACE")
+                ? "free space with etcdctl compact and etcdctl defrag, or raise ETCD_QUOTA_BACKEND_BYTES, and then run"
+                        + " etcdctl alarm disarm"
+                : "check the data and run etcdctl alarm disarm";
     }
 
     /** Returns the time that successful calls of {@link #stage} have taken. */

@@ -137,6 +137,15 @@ public final class ScalingGroupReader {
         return found.get(0);
     }
 
+    /** Returns true if a group with this name exists and is not being deleted. */
+    boolean exists(String group) {
+        return AwsErrors.translate(() -> scaling.get()
+                        .describeAutoScalingGroups(r -> r.autoScalingGroupNames(group))
+                        .autoScalingGroups())
+                .stream()
+                .anyMatch(found -> found.status() == null);
+    }
+
     private String ownGroup() {
         var found = AwsErrors.translate(() -> scaling.get()
                 .describeAutoScalingInstances(r -> r.instanceIds(instanceId))

@@ -526,6 +526,14 @@ public final class EtcdLab implements AutoCloseable {
             post("auth/enable", "{}");
         }
 
+        /** Raises an alarm for this member, such as {@code NOSPACE} or {@code CORRUPT}. */
+        public void raiseAlarm(String type) {
+            String member = Long.toUnsignedString(etcd().cluster().status().memberId());
+            post(
+                    "maintenance/alarm",
+                    "{\"action\": \"ACTIVATE\", \"memberID\": \"" + member + "\", \"alarm\": \"" + type + "\"}");
+        }
+
         private void post(String path, String json) {
             try {
                 HttpURLConnection http = (HttpURLConnection)

@@ -10,7 +10,12 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -21,11 +26,55 @@ final class RestoreLab implements AutoCloseable {
     final AwsProxy s3Proxy = AwsProxy.before(Moto.shared());
 
     private final S3Client s3 = Moto.shared().client(S3Client.builder());
-    private final String bucket = Moto.name("backups");
+    private final String bucket;
 
     RestoreLab(EtcdLab group) {
-        this.group = group;
+        this(group, Moto.name("backups"));
         s3.createBucket(request -> request.bucket(bucket));
+    }
+
+    private RestoreLab(EtcdLab group, String bucket) {
+        this.group = group;
+        this.bucket = bucket;
+    }
+
+    /** Returns a lab in which another group uses this lab's bucket and prefix. */
+    RestoreLab withSameStore(EtcdLab other) {
+        return new RestoreLab(other, bucket);
+    }
+
+    List<String> keys() {
+        return s3.listObjectsV2(r -> r.bucket(bucket)).contents().stream()
+                .map(object -> object.key())
+                .toList();
+    }
+
+    void put(String key, byte[] bytes) {
+        s3.putObject(r -> r.bucket(bucket).key(key), RequestBody.fromBytes(bytes));
+    }
+
+    /** Renames a backup as if its host's clock had been wrong by that much, and returns the new key. */
+    String shiftTime(String key, Duration skew) {
+        var object = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key));
+        put(shifted(key, skew), object.asByteArray(), object.response().metadata());
+        s3.deleteObject(r -> r.bucket(bucket).key(key));
+        return shifted(key, skew);
+    }
+
+    /** Stores a copy of a backup as version 0.3.0 would have stored it at another time. */
+    void copyWithoutProvenance(String key, Duration offset) {
+        byte[] bytes = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key)).asByteArray();
+        put(shifted(key, offset), bytes, Map.of("rollcall-backup", "1"));
+    }
+
+    private void put(String key, byte[] bytes, Map<String, String> metadata) {
+        s3.putObject(r -> r.bucket(bucket).key(key).metadata(metadata), RequestBody.fromBytes(bytes));
+    }
+
+    private static String shifted(String key, Duration offset) {
+        DateTimeFormatter format = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss", Locale.ROOT);
+        String time = key.substring("etcd/".length(), key.indexOf('.'));
+        return key.replace(time, format.format(LocalDateTime.parse(time, format).plus(offset)));
     }
 
     /** Writes keys, takes a backup, and returns the backup's key. */
@@ -46,9 +95,10 @@ final class RestoreLab implements AutoCloseable {
 
     /** Changes one byte in the middle of a stored backup. */
     void damage(String key) {
-        byte[] bytes = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key)).asByteArray();
+        var object = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key));
+        byte[] bytes = object.asByteArray();
         bytes[bytes.length / 2] ^= 1;
-        s3.putObject(r -> r.bucket(bucket).key(key), RequestBody.fromBytes(bytes));
+        put(key, bytes, object.response().metadata());
     }
 
     InProcess tool(Node node, String... args) {
@@ -60,10 +110,13 @@ final class RestoreLab implements AutoCloseable {
     }
 
     ToolRunner process(Node node, String... args) {
-        return node.process("--backup-url", "s3://" + bucket + "/etcd", "--output", node.parameters.toString())
+        return onStore(node.process("--output", node.parameters.toString())).args(args);
+    }
+
+    ToolRunner onStore(ToolRunner tool) {
+        return tool.args("--backup-url", "s3://" + bucket + "/etcd")
                 .env("AWS_ENDPOINT_URL_S3", s3Proxy.url().toString())
-                .env("PATH", EtcdLab.pathWithEtcd())
-                .args(args);
+                .env("PATH", EtcdLab.pathWithEtcd());
     }
 
     /** Starts the tool on these nodes as their units would, without starting etcd. */

@@ -10,6 +10,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.decide.Origin;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How founders choose a backup and agree on it. */
@@ -196,7 +198,7 @@ class RestoreRulesTest extends ClusterScene {
     }
 
     private OriginChooser chooser() {
-        return new OriginChooser(new Listing(), RestoreChoice.of(restore), backup -> BUMP, clock);
+        return new OriginChooser(new Listing(), RestoreChoice.of(restore), backup -> BUMP, new NothingOutside(), clock);
     }
 
     private void othersOffer(String token) {
@@ -211,6 +213,18 @@ class RestoreRulesTest extends ClusterScene {
 
     static Backup backup(String digest) {
         return new Backup("etcd/" + digest + ".db", Instant.EPOCH, 7, 42, "3.5.16", digest, 20_512);
+    }
+
+    private static final class NothingOutside implements OriginChooser.Surroundings {
+        @Override
+        public boolean groupExists(String name) {
+            return false;
+        }
+
+        @Override
+        public Optional<String> survivor(ClusterView view, long clusterId, Provenance provenance) {
+            return Optional.empty();
+        }
     }
 
     /** A store that can only be listed. */

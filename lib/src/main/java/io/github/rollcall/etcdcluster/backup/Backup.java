@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A stored etcd snapshot. The object's name holds every field except the size, so one listing describes all backups and there is
- * no index that could disagree with them. Immutable.
+ * A stored etcd snapshot. The object's name holds every field except the size, so one listing describes all backups. A
+ * snapshot that Rollcall did not name has 0 as its cluster ID and its revision. Immutable.
  *
  * @param key the S3 key, including the prefix
  * @param time when the snapshot was started, according to the host that took it
@@ -55,6 +55,8 @@ public record Backup(
      * Returns the backup with the most recent data, or empty if there are no backups. This is normally the newest backup. However,
      * members without a quorum take their final backups at the same time, and a member that is behind can be the last to start.
      * In that case, the result is the highest revision among the recent backups of the same cluster.
+     *
+     * <p>This method sees only the names. {@link BackupService#resolve} also considers where each backup comes from.
      */
     public static Optional<Backup> latest(List<Backup> backups) {
         return backups.stream().min(NEWEST_FIRST).map(newest -> newest.mostAdvancedOf(backups));
@@ -88,6 +90,9 @@ public record Backup(
 
     /** Returns the key and the main facts, for use in a message. */
     public String describe() {
+        if (clusterId == 0) {
+            return "%s (uploaded %s)".formatted(key, time.truncatedTo(ChronoUnit.SECONDS));
+        }
         return "%s (taken %s, revision %s, cluster %s)"
                 .formatted(key, time.truncatedTo(ChronoUnit.SECONDS), revision, cluster());
     }

@@ -3,9 +3,15 @@ package io.github.rollcall.etcdcluster.backup;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
+import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -15,11 +21,16 @@ import picocli.CommandLine.Option;
 @NullMarked
 @Command(optionListHeading = "Backups:%n")
 public final class BackupOptions extends OptionGroup {
+    private static final String URL_VARIABLE = "ROLLCALL_BACKUP_URL";
+
     @Option(
             names = "--backup-url",
             paramLabel = "URL",
             description = "Where backups are stored: s3://BUCKET/PREFIX (default: ROLLCALL_BACKUP_URL).")
     private @Nullable String url;
+
+    @Option(names = "--literal-prefix", description = "Accept a backup URL whose prefix looks like a mistake.")
+    private boolean isLiteral;
 
     @Option(
             names = "--kms-key",
@@ -37,18 +48,20 @@ public final class BackupOptions extends OptionGroup {
     private @Nullable Path tempDir;
 
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the N newest backups (default: 8).")
-    private int keepLast = 8;
+    private @Nullable Integer keepLast;
 
     @Option(names = "--keep-hourly", paramLabel = "N", description = "Keep one per hour for N hours (default: 24).")
-    private int keepHourly = 24;
+    private @Nullable Integer keepHourly;
 
     @Option(names = "--keep-daily", paramLabel = "N", description = "Keep one per day for N days (default: 7).")
-    private int keepDaily = 7;
+    private @Nullable Integer keepDaily;
 
     @Option(names = "--keep-weekly", paramLabel = "N", description = "Keep one per week for N weeks (default: 4).")
-    private int keepWeekly = 4;
+    private @Nullable Integer keepWeekly;
 
-    @Option(names = "--keep-all", description = "Never delete a backup.")
+    @Option(
+            names = "--keep-all",
+            description = "Never delete a backup. Without a --keep- option, the policy recorded in the store applies.")
     private boolean keepAll;
 
     /** Creates the options with their default values. */
@@ -61,18 +74,37 @@ public final class BackupOptions extends OptionGroup {
      * @return the store, or empty without {@code --backup-url}
      */
     public Optional<BackupStore> store(AwsClients clients) {
-        check(keepLast >= 1, "--keep-last is " + keepLast + ": expected at least 1");
-        check(keepHourly >= 0, "--keep-hourly is " + keepHourly + ": expected 0 or more");
-        check(keepDaily >= 0, "--keep-daily is " + keepDaily + ": expected 0 or more");
-        check(keepWeekly >= 0, "--keep-weekly is " + keepWeekly + ": expected 0 or more");
+        check(keepLast == null || keepLast >= 1, "--keep-last is " + keepLast + ": expected at least 1");
+        check(keepHourly == null || keepHourly >= 0, "--keep-hourly is " + keepHourly + ": expected 0 or more");
+        check(keepDaily == null || keepDaily >= 0, "--keep-daily is " + keepDaily + ": expected 0 or more");
+        check(keepWeekly == null || keepWeekly >= 0, "--keep-weekly is " + keepWeekly + ": expected 0 or more");
         check(
                 kmsKey == null || kmsKey.matches("[A-Za-z0-9:/_-]{1,2048}"),
                 "--kms-key is not valid: expected a key ID, an ARN or alias/NAME");
-        Optional<String> configured = Optional.ofNullable(url).or(() -> variable("ROLLCALL_BACKUP_URL"));
+        Optional<String> configured = Optional.ofNullable(url).or(() -> variable(URL_VARIABLE));
         check(configured.isPresent() || kmsKey == null, "--kms-key requires --backup-url");
         check(configured.isPresent() || !noSse, "--no-sse requires --backup-url");
         check(kmsKey == null || !noSse, "--kms-key and --no-sse cannot be used together");
-        return configured.map(text -> S3BackupStore.open(clients, BackupLocation.parse(text), encryption()));
+        return configured.map(text -> S3BackupStore.open(clients, location(text), encryption()));
+    }
+
+    /**
+     * Logs a warning for each option that has no effect without a store. Call this if {@link #store} is empty.
+     *
+     * @param given the names of all options on the command line
+     */
+    public void warnAboutUnused(List<String> given) {
+        given.stream()
+                .filter(name -> name.matches("--keep-.*|--backup-.*|--literal-prefix"))
+                .forEach(name -> Log.of("backup")
+                        .warn(name + " has no effect and no backups are taken, because neither --backup-url nor "
+                                + URL_VARIABLE + " is set"));
+    }
+
+    private BackupLocation location(String text) {
+        String source = url != null ? "--backup-url" : URL_VARIABLE;
+        BackupLocation location = BackupLocation.parse(text, source);
+        return isLiteral ? location : location.plausible(source);
     }
 
     private Encryption encryption() {
@@ -83,20 +115,52 @@ public final class BackupOptions extends OptionGroup {
     }
 
     /**
-     * Returns the service that takes backups.
+     * Returns a service that takes backups without looking up the cluster's Auto Scaling group.
      *
      * @param store the result of {@link #store}
      * @param etcd the certificates and the user for etcd
      * @return the service
      */
     public BackupService service(BackupStore store, EtcdOptions etcd) {
-        Retention retention = new Retention(keepAll ? Integer.MAX_VALUE : keepLast, keepHourly, keepDaily, keepWeekly);
-        return new BackupService(new SnapshotTaker(etcd, temporaryDirectory()), store, retention);
+        return new BackupService(snapshots(etcd), store, retention(), members -> Succession.Group.UNKNOWN);
+    }
+
+    /**
+     * Returns a service that takes backups and records the cluster's Auto Scaling group in them.
+     *
+     * @param store the result of {@link #store}
+     * @param etcd the certificates and the user for etcd
+     * @param clients provides the Auto Scaling client
+     * @param group the value of {@code --asg}, or null; it is ignored if {@code --endpoints} names the members
+     * @return the service
+     */
+    public BackupService service(BackupStore store, EtcdOptions etcd, AwsClients clients, @Nullable String group) {
+        Optional<String> configured =
+                Optional.ofNullable(etcd.endpointsOfOption().isEmpty() ? group : null);
+        return new BackupService(snapshots(etcd), store, retention(), new GroupFinder(clients, configured));
+    }
+
+    private SnapshotTaker snapshots(EtcdOptions etcd) {
+        return new SnapshotTaker(etcd, temporaryDirectory());
     }
 
     /** Returns the value of {@code --backup-temp-dir}, or its default. */
     public Path temporaryDirectory() {
         return tempDir != null ? tempDir : Path.of(variable("TMPDIR").orElse("/var/tmp"));
+    }
+
+    private RetentionRule retention() {
+        if (keepAll) {
+            return new RetentionRule.Given(Retention.KEEP_ALL);
+        }
+        if (Stream.of(keepLast, keepHourly, keepDaily, keepWeekly).allMatch(Objects::isNull)) {
+            return new RetentionRule.RecordedOrDefault();
+        }
+        return new RetentionRule.Given(new Retention(
+                Objects.requireNonNullElse(keepLast, Retention.DEFAULT.last()),
+                Objects.requireNonNullElse(keepHourly, Retention.DEFAULT.hourly()),
+                Objects.requireNonNullElse(keepDaily, Retention.DEFAULT.daily()),
+                Objects.requireNonNullElse(keepWeekly, Retention.DEFAULT.weekly())));
     }
 
     private Optional<String> variable(String name) {

@@ -1,27 +1,70 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.etcd.EtcdMaintenance;
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
+import io.github.rollcall.etcdcluster.backup.internal.history.History;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
+import io.github.rollcall.etcdcluster.backup.internal.history.Latest;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
+import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Group;
+import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Source;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.HttpUrls;
 import java.net.URI;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Takes backups and applies the retention rules. Each method makes one attempt and throws a
- * {@link io.github.rollcall.tool.RollcallException} if it fails. Thread-safe.
+ * Takes backups, records where they come from, and applies the retention rules. Each method makes one attempt and throws a
+ * {@link RollcallException} if it fails. Thread-safe.
  */
 @NullMarked
 public final class BackupService {
+    /**
+     * What the store has of a running cluster.
+     *
+     * @param backups the usable backups since the cluster was founded or restored, newest first
+     * @param isPolicyRecorded false if the next backup would record another retention policy
+     */
+    public record Coverage(List<Backup> backups, boolean isPolicyRecorded) {}
+
     private final SnapshotTaker snapshots;
     private final BackupStore store;
-    private final Retention retention;
+    private final RetentionRule retention;
+    private final Function<List<EtcdMember>, Group> groups;
+    private final HistoryReader reader;
+    private final Pruner pruner;
     private final Log log = Log.of("backup");
 
-    BackupService(SnapshotTaker snapshots, BackupStore store, Retention retention) {
+    BackupService(
+            SnapshotTaker snapshots,
+            BackupStore store,
+            RetentionRule retention,
+            Function<List<EtcdMember>, Group> groups) {
         this.snapshots = snapshots;
         this.store = store;
         this.retention = retention;
+        this.groups = groups;
+        this.reader = new HistoryReader(store);
+        this.pruner = new Pruner(reader, retention);
+    }
+
+    /**
+     * Returns a service for a single backup. Unless a {@code --keep-} option is given, it records no retention policy, and it
+     * deletes backups of version 0.3.0 only under a policy that another run has recorded.
+     */
+    public BackupService forOneRun() {
+        boolean isGiven = retention instanceof RetentionRule.Given;
+        return isGiven ? this : new BackupService(snapshots, store, new RetentionRule.RecordedOnly(), groups);
     }
 
     /** Returns the store that receives the backups. */
@@ -30,13 +73,41 @@ public final class BackupService {
     }
 
     /**
+     * Finds a backup as {@code --restore} does.
+     *
+     * @param choice {@code latest}, or the key of a backup or of a file from {@code etcdctl snapshot save}
+     * @param group the Auto Scaling group whose history {@code latest} prefers
+     * @return the backup
+     * @throws RollcallException with exit code 78 if there is no such backup, or if {@code latest} is ambiguous
+     */
+    public Backup resolve(String choice, Optional<String> group) {
+        Optional<Backup> found = choice.equals("latest")
+                ? Latest.of(reader.read(), reader.store(), group.orElse(""), other -> false)
+                : reader.store().locate(choice);
+        return found.orElseThrow(() -> new RollcallException(
+                ExitCode.CONFIG, "there is no backup '" + choice + "' in " + store.url() + "; see --list-backups"));
+    }
+
+    /**
      * Takes a snapshot, verifies it and uploads it.
      *
-     * @param members client URLs, of which the first that has a quorum is used
+     * @param members client URLs, of which the first that has a quorum is used; a corrupt member is the last choice
      * @return the stored backup
      */
     public Backup take(List<URI> members) {
-        return upload(snapshots.take(members));
+        // The listing comes first, so that it has no backup of this history with a higher revision than the snapshot.
+        Optional<Histories> stored = Optional.empty();
+        String unlisted = "";
+        try {
+            stored = Optional.of(reader.read());
+        } catch (RollcallException e) {
+            unlisted = String.valueOf(e.getMessage());
+        }
+        Backup backup = upload(preferHealthy(snapshots.take(members)), stored);
+        if (stored.isEmpty()) {
+            log.warn("the backup is stored, but it does not record its history: " + unlisted);
+        }
+        return backup;
     }
 
     /**
@@ -47,45 +118,72 @@ public final class BackupService {
      * @return the stored backup, or empty if the store already has the member's data
      */
     public Optional<Backup> rescue(URI member) {
-        List<Backup> stored = store.list();
+        Histories stored = reader.read();
         return snapshots
-                .takeIf(member, report -> Backup.latest(stored.stream()
-                                .filter(backup -> backup.clusterId() == report.clusterId())
-                                .toList())
-                        .map(newest -> report.revision() > newest.revision())
-                        .orElse(true))
-                .map(this::upload);
+                .takeIf(member, report -> isAhead(stored, report.clusterId(), report.revision()))
+                .map(snapshot -> upload(snapshot, Optional.of(stored)));
     }
 
-    private Backup upload(Snapshot snapshot) {
-        try (snapshot) {
-            Backup backup = store.upload(snapshot);
-            log.info("stored", "key", backup.key(), "revision", backup.revision(), "bytes", backup.size());
-            return backup;
+    /**
+     * Like {@link #rescue(URI)}, but for a member whose etcd cannot send a snapshot.
+     *
+     * @param database the member's file {@code member/snap/db}
+     * @param cluster the cluster that the file belongs to
+     * @param memberId the member that the file belongs to
+     * @return the stored backup, or empty if the store already has the member's data
+     */
+    public Optional<Backup> rescue(Path database, EtcdMembership cluster, long memberId) {
+        Histories stored = reader.read();
+        String version = stored.ofCluster(cluster.clusterId())
+                .flatMap(History::newest)
+                .map(Backup::etcdVersion)
+                .orElse("unknown");
+        try (Snapshot snapshot = snapshots.takeFile(database, cluster, memberId, version)) {
+            if (!isAhead(stored, cluster.clusterId(), snapshot.origin().revision())) {
+                return Optional.empty();
+            }
+            log.info("etcd cannot send a snapshot; saving its database file", "file", database);
+            return Optional.of(upload(snapshot, Optional.of(stored)));
         }
     }
 
     /**
-     * Deletes the older backups of the same cluster that the retention rules no longer keep.
+     * Deletes the older backups of the same history that the retention policy no longer keeps.
      *
      * @param verified the backup that {@link #take} has just returned
      */
     public void prune(Backup verified) {
-        for (Backup expired : retention.expired(store.list(), verified)) {
-            if (store.delete(expired)) {
-                log.info("deleted an expired backup", "key", expired.key());
-            } else {
-                log.debug("kept an object that Rollcall did not write", "key", expired.key());
-            }
-        }
+        pruner.prune(verified);
     }
 
     /**
-     * Checks that a member has a quorum and that the store can be listed, and logs what a backup would do.
+     * Finds the backups of a running cluster. Earlier clusters with the same ID do not count.
+     *
+     * @param member the client URL of a member that has a quorum
+     * @param members the members of the cluster
+     * @return what the store has of this cluster
+     */
+    public Coverage coverage(URI member, List<EtcdMember> members) {
+        Histories stored = reader.read();
+        EtcdMaintenance.Report report = snapshots.inspect(List.of(member));
+        Source source = new Source(report.clusterId(), report.revision(), members, true);
+        Optional<History> history = Succession.continued(stored, source, () -> groups.apply(members));
+        String recorded = history.map(found -> found.provenance().retention()).orElse("");
+        return new Coverage(
+                history.stream()
+                        .flatMap(found -> found.backups().stream())
+                        .sorted(History.DATA_ORDER.reversed())
+                        .toList(),
+                retention.policy(recorded).equals(recorded));
+    }
+
+    /**
+     * Checks that a member has a quorum and that the store can be listed, and logs what a backup would store and delete.
      *
      * @param members client URLs, as for {@link #take}
      */
     public void dryRun(List<URI> members) {
+        Histories stored = reader.read();
         EtcdMaintenance.Report member = snapshots.inspect(members);
         log.info(
                 "would store a snapshot in " + store.url(),
@@ -94,6 +192,82 @@ public final class BackupService {
                 "bytes",
                 member.size(),
                 "backups",
-                store.list().size());
+                stored.backups().size());
+        Backup planned = new Backup("", Instant.now(), member.clusterId(), member.revision(), member.version(), "", 0);
+        Source source = new Source(member.clusterId(), member.revision(), List.of(), true);
+        Succession.continued(stored, source, () -> Group.UNKNOWN).stream()
+                .flatMap(history -> pruner.expired(stored, history, planned).stream())
+                .forEach(backup -> log.info("would delete an expired backup", "key", backup.key()));
+    }
+
+    private static boolean isAhead(Histories stored, long clusterId, long revision) {
+        return stored.ofCluster(clusterId)
+                .flatMap(History::newest)
+                .map(newest -> revision > newest.revision())
+                .orElse(true);
+    }
+
+    /** Replaces a corrupt member's snapshot with that of another member, if one is healthy. */
+    private Snapshot preferHealthy(Snapshot snapshot) {
+        List<URI> healthy = snapshot.origin().members().stream()
+                .filter(member -> member.hasStarted() && !isCorrupt(snapshot, member.id()))
+                .flatMap(member -> HttpUrls.parse(member.clientUrls().get(0)).stream())
+                .toList();
+        if (!isCorrupt(snapshot, snapshot.origin().memberId()) || healthy.isEmpty()) {
+            return snapshot;
+        }
+        log.warn("the member has a CORRUPT alarm; backing up another member instead");
+        try {
+            Snapshot other = snapshots.take(healthy);
+            boolean isSameCluster =
+                    other.origin().clusterId() == snapshot.origin().clusterId();
+            (isSameCluster ? snapshot : other).close();
+            return isSameCluster ? other : snapshot;
+        } catch (RollcallException e) {
+            log.warn("no other member can be backed up: " + e.getMessage());
+            return snapshot;
+        }
+    }
+
+    /** If etcd cannot tell which member is corrupt, it raises the alarm for the member ID 0. */
+    private static boolean isCorrupt(Snapshot snapshot, long memberId) {
+        return snapshot.database().alarms().stream()
+                .anyMatch(alarm ->
+                        alarm.type().equals("CORRUPT") && (alarm.memberId() == memberId || alarm.memberId() == 0));
+    }
+
+    private Backup upload(Snapshot snapshot, Optional<Histories> stored) {
+        try (snapshot) {
+            Provenance provenance = provenance(snapshot, stored);
+            Backup backup =
+                    reader.store().upload(provenance.isSuspect() ? snapshot.unconfirmed() : snapshot, provenance);
+            log.info("stored", "key", backup.key(), "revision", backup.revision(), "bytes", backup.size());
+            if (provenance.isSuspect()) {
+                log.warn(
+                        "this backup is from a member with a CORRUPT alarm; --restore latest does not use it, and no older"
+                                + " backup is deleted");
+            }
+            stored.ifPresent(histories -> Succession.strangers(histories, provenance, backup.clusterId())
+                    .forEach(other -> log.warn("another cluster's backups are in " + store.url() + ": "
+                            + other.describe() + "; use one prefix per group")));
+            return backup;
+        }
+    }
+
+    private Provenance provenance(Snapshot snapshot, Optional<Histories> stored) {
+        Snapshot.Origin origin = snapshot.origin();
+        Group group = groups.apply(origin.members());
+        boolean isSuspect = isCorrupt(snapshot, origin.memberId());
+        if (stored.isEmpty()) {
+            return new Provenance(group.label(), Provenance.UNNUMBERED, 0, "", origin.members(), "", isSuspect);
+        }
+        boolean hasQuorum = origin.quorum() == Snapshot.Quorum.CONFIRMED;
+        Source source = new Source(origin.clusterId(), origin.revision(), origin.members(), hasQuorum);
+        Provenance next = Succession.next(stored.get(), source, group, isSuspect);
+        String policy = retention.policy(next.retention());
+        if (!next.retention().isEmpty() && !policy.equals(next.retention())) {
+            log.info("recording a new retention policy", "policy", policy, "previous", next.retention());
+        }
+        return next.withRetention(policy);
     }
 }

@@ -1,9 +1,14 @@
 package io.github.rollcall.etcdcluster.backup;
 
+import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
+import io.github.rollcall.etcdcluster.backup.internal.history.History;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,45 +25,62 @@ record Retention(int last, int hourly, int daily, int weekly) {
     /** The epoch began on a Thursday, three days after a Monday. */
     private static final long WEEK_OFFSET_SECONDS = Duration.ofDays(3).toSeconds();
 
-    /**
-     * Returns the backups that a new backup makes unnecessary, oldest first.
-     *
-     * @param stored the content of the store
-     * @param verified the backup that was just stored and verified; nothing expires if the listing does not contain it
-     */
-    List<Backup> expired(List<Backup> stored, Backup verified) {
-        if (!stored.contains(verified)) {
-            return List.of();
+    static final Retention DEFAULT = new Retention(8, 24, 7, 4);
+    static final Retention KEEP_ALL = new Retention(Integer.MAX_VALUE, 0, 0, 0);
+
+    private static final Pattern TEXT =
+            Pattern.compile("last=([1-9]\\d{0,8}),hourly=(\\d{1,9}),daily=(\\d{1,9}),weekly=(\\d{1,9})");
+
+    /** Parses a recorded policy. A policy that this version does not understand deletes nothing. */
+    static Retention parse(String text) {
+        Matcher rules = TEXT.matcher(text);
+        if (!rules.matches()) {
+            return KEEP_ALL;
         }
-        List<Backup> history = history(stored, verified);
-        Set<Backup> kept = new HashSet<>(history.subList(0, Math.min(history.size(), Math.max(1, last))));
-        kept.addAll(lastOfEach(Duration.ofHours(1), hourly, history));
-        kept.addAll(lastOfEach(Duration.ofDays(1), daily, history));
-        kept.addAll(lastOfEach(Duration.ofDays(7), weekly, history));
-        return history.stream()
-                .filter(backup -> !kept.contains(backup))
-                .sorted(Backup.NEWEST_FIRST.reversed())
-                .toList();
+        return new Retention(
+                Integer.parseInt(rules.group(1)),
+                Integer.parseInt(rules.group(2)),
+                Integer.parseInt(rules.group(3)),
+                Integer.parseInt(rules.group(4)));
+    }
+
+    /** Returns the policy as it is recorded in the store. */
+    String text() {
+        return equals(KEEP_ALL)
+                ? "all"
+                : "last=" + last + ",hourly=" + hourly + ",daily=" + daily + ",weekly=" + weekly;
     }
 
     /**
-     * Returns the verified backup and its predecessors from the same cluster, newest first. A cluster that is created again with the
-     * same addresses and token gets the same ID, so the history ends where an older backup has a higher revision.
+     * Returns the backups of a history that a new backup makes unnecessary, oldest first.
+     *
+     * @param store the content of the store
+     * @param history the history of the new backup
+     * @param newest the backup that was just stored and verified; backups with newer data are always kept
      */
-    private static List<Backup> history(List<Backup> stored, Backup verified) {
-        List<Backup> sameId = stored.stream()
-                .filter(backup -> backup.clusterId() == verified.clusterId())
-                .sorted(Backup.NEWEST_FIRST)
-                .dropWhile(backup -> !backup.equals(verified))
+    List<Backup> expired(Histories store, History history, Backup newest) {
+        List<Backup> older = history.backups().stream()
+                .filter(backup -> History.DATA_ORDER.compare(backup, newest) < 0)
+                .sorted(History.DATA_ORDER.reversed())
                 .toList();
-        int end = 1;
-        while (end < sameId.size()
-                && sameId.get(end).revision() <= sameId.get(end - 1).revision()) {
-            end++;
+        List<Backup> newestFirst =
+                Stream.concat(Stream.of(newest), older.stream()).toList();
+        Set<Backup> kept = new HashSet<>(newestFirst.subList(0, Math.min(newestFirst.size(), last)));
+        kept.addAll(lastOfEach(Duration.ofHours(1), hourly, newestFirst));
+        kept.addAll(lastOfEach(Duration.ofDays(1), daily, newestFirst));
+        kept.addAll(lastOfEach(Duration.ofDays(7), weekly, newestFirst));
+        if (store.all().stream()
+                        .filter(other -> other.clusterId() == history.clusterId())
+                        .count()
+                > 1) {
+            // For backups without provenance, and for version 0.3.0, only this backup's low revision separates the
+            // histories.
+            kept.add(newestFirst.get(newestFirst.size() - 1));
         }
-        // The first backup after a reset marks the boundary. Without it, the new cluster's revision could overtake the
-        // old one's.
-        return sameId.subList(0, end < sameId.size() ? Math.max(1, end - 1) : end);
+        return older.stream()
+                .filter(backup -> !kept.contains(backup))
+                .sorted(History.DATA_ORDER)
+                .toList();
     }
 
     private static Set<Backup> lastOfEach(Duration period, int count, List<Backup> newestFirst) {

@@ -4,6 +4,9 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SnapshotDigest;
@@ -17,6 +20,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +32,21 @@ import org.jspecify.annotations.NullMarked;
 
 /** Stores backups as objects directly below a prefix of an S3 bucket. The client is created by the first call. Thread-safe. */
 @NullMarked
-final class S3BackupStore implements BackupStore {
+final class S3BackupStore implements HistoryStore {
     /** This user metadata marks the objects that Rollcall wrote. Retention deletes no others. */
     private static final String MARKER = "rollcall-backup";
 
     private static final String FORMAT = "1";
+
+    /** The number of other objects that a listing reports. */
+    private static final int OTHERS = 3;
+
+    /** etcd appends a SHA-256 digest to a database whose size is a multiple of one sector. */
+    private static final int DIGEST_BYTES = 32;
+
+    private static final int SECTOR_BYTES = 512;
+
+    private record Uploaded(Backup backup, long millis) {}
 
     private final S3Bucket bucket;
     private final BackupLocation location;
@@ -52,15 +68,80 @@ final class S3BackupStore implements BackupStore {
 
     @Override
     public List<Backup> list() {
+        return contents().backups().stream().sorted(Backup.NEWEST_FIRST).toList();
+    }
+
+    @Override
+    public Contents contents() {
         return call("list the backups in " + url(), () -> {
-            List<Backup> backups = new ArrayList<>();
+            List<Uploaded> backups = new ArrayList<>();
+            List<String> records = new ArrayList<>();
+            List<String> others = new ArrayList<>();
             bucket.list(
                     location.prefix(),
-                    object -> Backup.parse(location.prefix(), object.key(), object.size())
-                            .ifPresent(backups::add),
-                    folder -> {});
-            return backups.stream().sorted(Backup.NEWEST_FIRST).toList();
+                    object -> {
+                        Optional<Backup> backup = Backup.parse(location.prefix(), object.key(), object.size());
+                        // The name is empty for the object with which the S3 console represents a folder.
+                        String name = object.key().substring(object.key().lastIndexOf('/') + 1);
+                        if (backup.isPresent()) {
+                            backups.add(
+                                    new Uploaded(backup.get(), object.modified().toEpochMilli()));
+                        } else if (RestoreRecord.isName(name)) {
+                            records.add(name);
+                        } else if (!name.isEmpty()) {
+                            addOther(object.key(), others);
+                        }
+                    },
+                    folder -> addOther(folder, others));
+            backups.sort(Comparator.comparingLong(Uploaded::millis));
+            return new Contents(backups.stream().map(Uploaded::backup).toList(), records, others);
         });
+    }
+
+    private static void addOther(String key, List<String> others) {
+        if (others.size() < OTHERS) {
+            others.add(key);
+        }
+    }
+
+    @Override
+    public Optional<Backup> locate(String key) {
+        return find(key).or(() -> location.keysFor(key).stream()
+                .flatMap(full -> call("read s3://" + location.bucket() + "/" + full, () -> snapshot(full)).stream())
+                .findFirst());
+    }
+
+    private Optional<Backup> snapshot(String key) {
+        return bucket.head(key).flatMap(head -> Backup.parse(
+                        key.substring(0, key.lastIndexOf('/') + 1), key, head.size())
+                .or(() -> digest(key, head.size())
+                        .map(digest -> new Backup(key, head.modified(), 0, 0, "unknown", digest, head.size()))));
+    }
+
+    private Optional<String> digest(String key, long size) {
+        if (size < SECTOR_BYTES || size % SECTOR_BYTES != DIGEST_BYTES) {
+            throw new RollcallException(
+                    ExitCode.DATA, "it is not a complete, uncompressed file from etcdctl snapshot save");
+        }
+        return bucket.read(key, size - DIGEST_BYTES, DIGEST_BYTES)
+                .map(bytes -> HexFormat.of().formatHex(bytes).substring(0, Backup.DIGEST_DIGITS));
+    }
+
+    @Override
+    public Optional<Description> describe(Backup backup) {
+        return call("read the metadata of " + url(backup), () -> bucket.head(backup.key())
+                .map(head -> new Description(Provenance.of(head.metadata()), head.modified())));
+    }
+
+    @Override
+    public Optional<String> read(String name) {
+        return call("read " + url() + "/" + name, () -> bucket.read(location.prefix() + name)
+                .map(S3Bucket.Text::text));
+    }
+
+    @Override
+    public void write(String name, String text) {
+        call("write " + url() + "/" + name, () -> bucket.write(location.prefix() + name, text));
     }
 
     @Override
@@ -94,9 +175,17 @@ final class S3BackupStore implements BackupStore {
 
     @Override
     public Backup upload(Snapshot snapshot) {
+        return upload(snapshot, Provenance.NONE);
+    }
+
+    @Override
+    public Backup upload(Snapshot snapshot, Provenance provenance) {
+        Map<String, String> metadata =
+                new HashMap<>(provenance.equals(Provenance.NONE) ? Map.of() : provenance.toMetadata());
+        metadata.put(MARKER, FORMAT);
         Backup backup = Backup.of(location.prefix(), snapshot);
         return call("upload the backup to " + url(), () -> {
-            bucket.upload(backup.key(), snapshot.content(), Map.of(MARKER, FORMAT));
+            bucket.upload(backup.key(), snapshot.content(), metadata);
             long stored = bucket.head(backup.key()).map(S3Bucket.Head::size).orElse(0L);
             if (stored != backup.size()) {
                 throw new RollcallException(

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
+import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
@@ -12,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Takes a backup whenever the cluster's newest one is older than the interval. The store is the only record of the schedule, so a
- * restart or a new coordinator neither skips nor repeats a backup. One thread calls {@link #step}; any thread may read.
+ * Takes a backup whenever the newest backup of the cluster's current history is older than the interval, so a founded or restored
+ * cluster is backed up at once. The store is the record of the schedule, so a restart or a new coordinator neither skips nor repeats
+ * a backup. One thread calls {@link #step}; any thread may read.
  */
 @NullMarked
 final class BackupSchedule {
@@ -36,6 +38,14 @@ final class BackupSchedule {
     private volatile Optional<Long> clusterId = Optional.empty();
     private long listedAt;
 
+    /** The revision at the previous step, or empty if the member was not serving then. */
+    private Optional<Long> revision = Optional.empty();
+
+    /** When this process last took a backup of the current cluster. It limits the rate whatever the store or the clocks say. */
+    private Optional<Long> takenAt = Optional.empty();
+
+    private boolean isPolicyRecorded = true;
+
     BackupSchedule(
             BackupService backups,
             Duration interval,
@@ -51,14 +61,13 @@ final class BackupSchedule {
 
     /** Does the work that is due, and returns the time until the next step. */
     Duration step() {
-        if (local.health() instanceof Serving serving) {
-            clusterId = Optional.of(serving.report().clusterId());
-        }
+        boolean mayBeNewCluster = observe();
         if (!coordination.isCoordinator()) {
             backingUp.handOver();
             pruning.handOver();
         }
-        boolean isStale = stored.isEmpty()
+        boolean isStale = mayBeNewCluster
+                || stored.isEmpty()
                 || Duration.ofNanos(System.nanoTime() - listedAt).compareTo(MAX_LIST_INTERVAL) >= 0
                 || Duration.ofNanos(System.nanoTime() - listedAt).compareTo(interval) >= 0;
         // The previous coordinator may have taken the backup that appears to be due.
@@ -67,6 +76,23 @@ final class BackupSchedule {
             return failed(backingUp);
         }
         return isListed ? TICK : TICK.plus(RETRY.delay(listing.failuresInARow()));
+    }
+
+    /** Returns true if the member may belong to another history than at the previous step. A new cluster can have the old ID. */
+    private boolean observe() {
+        if (!(local.health() instanceof Serving serving)) {
+            revision = Optional.empty();
+            return false;
+        }
+        EtcdMaintenance.Report report = serving.report();
+        boolean isSame = clusterId.equals(Optional.of(report.clusterId()))
+                && revision.filter(before -> before <= report.revision()).isPresent();
+        clusterId = Optional.of(report.clusterId());
+        revision = Optional.of(report.revision());
+        if (!isSame) {
+            takenAt = Optional.empty();
+        }
+        return !isSame;
     }
 
     /** Returns the newest backup of the local member's cluster. */
@@ -98,21 +124,32 @@ final class BackupSchedule {
     }
 
     private boolean isDue() {
-        return coordination.isCoordinator()
-                && clusterId.isPresent()
-                && newest().filter(backup -> backup.time().plus(interval).isAfter(Instant.now()))
-                        .isEmpty();
+        boolean hasJustRun = takenAt.filter(time -> System.nanoTime() - time < interval.toNanos())
+                .isPresent();
+        boolean hasRecent = newest().filter(
+                        backup -> backup.time().plus(interval).isAfter(Instant.now()))
+                .isPresent();
+        return coordination.isCoordinator() && clusterId.isPresent() && !hasJustRun && !(hasRecent && isPolicyRecorded);
     }
 
     private void list() {
-        stored = Optional.of(backups.store().list());
+        if (local.health() instanceof Serving serving) {
+            BackupService.Coverage coverage = backups.coverage(local.url(), serving.members());
+            stored = Optional.of(coverage.backups());
+            isPolicyRecorded = coverage.isPolicyRecorded();
+        } else {
+            stored = Optional.of(backups.store().list());
+        }
         listedAt = System.nanoTime();
     }
 
     /** A failed listing does not prevent a backup. */
     private boolean backUp() {
         return backingUp.attempt(() -> {
+            long begunAt = System.nanoTime();
             Backup backup = backups.take(List.of(local.url()));
+            takenAt = Optional.of(begunAt);
+            isPolicyRecorded = true;
             stored = Optional.of(List.of(backup));
             history.add("backup", "stored " + backup.key(), "done");
             pruning.attempt(() -> backups.prune(backup));

@@ -39,7 +39,7 @@ final class Departure {
     enum Saved {
         /** The store has the member's data, or no store is configured. */
         DONE,
-        /** The local etcd does not respond, so there is nothing to take a snapshot from. */
+        /** The local etcd does not respond, and its database file is missing or damaged. */
         ETCD_DOWN,
         /** The backup failed and can be retried. */
         FAILED
@@ -113,7 +113,9 @@ final class Departure {
             log.info("releasing the instance without removing its member");
         } else {
             log.error("releasing the instance without a final backup: "
-                    + (saved == Saved.FAILED ? "--leave-timeout has expired" : "the local etcd does not respond"));
+                    + (saved == Saved.FAILED
+                            ? "--leave-timeout has expired"
+                            : "the local etcd does not respond, and it has no usable database file"));
         }
         return true;
     }

@@ -1,8 +1,7 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.etcd.EtcdEntry;
-import io.github.rollcall.etcd.Lease;
+import io.github.rollcall.etcd.internal.lock.LeasedLock;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -22,37 +21,27 @@ final class LeaveLock {
 
     private final EtcdConnection etcd;
     private final Log log = Log.of("leave");
-    private Optional<Lease> held = Optional.empty();
+    private Optional<LeasedLock> held = Optional.empty();
 
     LeaveLock(EtcdConnection etcd) {
         this.etcd = etcd;
     }
 
-    /** Returns true if this member may try to leave now. A full database accepts no lock, and leaving goes ahead without it. */
+    /** Returns true if this member may try to leave now. During an alarm etcd rejects the lock, so leaving goes ahead without it. */
     boolean tryAcquire(Serving local) {
-        if (local.alarms().contains("NOSPACE")) {
+        if (!local.alarms().isEmpty()) {
             return true;
         }
         String me = Long.toHexString(local.report().memberId());
-        Optional<EtcdEntry> holder = etcd.get(KEY);
-        if (holder.map(EtcdEntry::value)
-                .filter(id -> !id.equals(me) && isMember(id))
-                .isPresent()) {
-            return false;
-        }
-        Lease lease = Lease.grant(etcd, TTL);
-        held = Optional.of(lease);
-        return etcd.transaction()
-                .ifPutAt(KEY, holder.map(EtcdEntry::modRevision).orElse(0L))
-                .put(KEY, me, lease.id())
-                .commit()
-                .succeeded();
+        LeasedLock lock = held.orElseGet(() -> new LeasedLock(etcd, KEY, me, TTL));
+        held = Optional.of(lock);
+        return lock.tryAcquire(holder -> !isMember(holder)) instanceof LeasedLock.Acquired;
     }
 
     /** Releases the lock after an attempt that did not remove this member. */
     void release() {
         try {
-            held.ifPresent(Lease::revoke);
+            held.ifPresent(LeasedLock::release);
         } catch (RollcallException e) {
             // The lease expires by itself.
             log.trace(e);

@@ -2,13 +2,16 @@ package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.MemberUpkeep;
+import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.upkeep.Departure.Attempt;
 import io.github.rollcall.etcdcluster.upkeep.Departure.Saved;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +29,7 @@ final class MemberCare implements Departure.Actions {
     private final Task leaving = new Task(Task.Kind.LEAVE);
     private final Task saving = new Task(Task.Kind.FINAL_BACKUP);
     private final Log log = Log.of(leaving.name());
+    private final OutageLog damage = new OutageLog(Log.of(saving.name()));
 
     MemberCare(
             MemberUpkeep members,
@@ -88,22 +92,40 @@ final class MemberCare implements Departure.Actions {
 
     @Override
     public Saved backUp() {
-        if (backups.isEmpty()) {
-            return Saved.DONE;
-        }
+        return backups.map(service -> saving.result(() -> save(service)).orElse(Saved.FAILED))
+                .orElse(Saved.DONE);
+    }
+
+    /** The database file is the last resort. A member that restarts without a quorum has the data but serves no requests. */
+    private Saved save(BackupService service) {
         Health health = local.check();
-        if (health instanceof LocalMember.Down) {
+        if (health instanceof Serving) {
+            return stored(Optional.of(service.take(List.of(local.url()))));
+        }
+        if (health instanceof LocalMember.Isolated) {
+            try {
+                return stored(service.rescue(local.url()));
+            } catch (RollcallException e) {
+                if (!members.hasData()) {
+                    throw e;
+                }
+                log.debug("trying the database file: " + e.getMessage());
+            }
+        }
+        try {
+            return members.hasData() ? stored(members.rescueDatabase(service)) : Saved.ETCD_DOWN;
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.DATA) {
+                throw e;
+            }
+            damage.failed(e, "the database file cannot be saved");
             return Saved.ETCD_DOWN;
         }
-        BackupService service = backups.get();
-        return saving.result(() -> {
-                    (health instanceof Serving
-                                    ? Optional.of(service.take(List.of(local.url())))
-                                    : service.rescue(local.url()))
-                            .ifPresent(backup -> history.add("backup", "stored " + backup.key(), "done"));
-                    return Saved.DONE;
-                })
-                .orElse(Saved.FAILED);
+    }
+
+    private Saved stored(Optional<Backup> backup) {
+        backup.ifPresent(stored -> history.add("backup", "stored " + stored.key(), "done"));
+        return Saved.DONE;
     }
 
     @Override

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Moto;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the backup options that are rejected before any server is contacted. */
 class BackupUsageTest {
@@ -32,5 +35,67 @@ class BackupUsageTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(64);
         assertThat(run.err()).contains(message).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ring  # prod",
+                "ring#prod",
+                "ring ; prod",
+                "ring ",
+                " ring",
+                "ring /a",
+                "ring\"",
+                "ring\u201d",
+                "${ENV}/",
+                "$ENV",
+                "{{ env }}",
+                "PREFIX",
+                "%i",
+                "ring?signature=secret",
+                "ring/*",
+                "ring\u00a0a",
+                "ri\u200bng",
+                "ring,",
+                "ring --restore latest",
+                "ring/snapshot.db",
+                "ring\tprod"
+            })
+    void aPrefixThatLooksLikeAMistakeNamesTheVariable(String prefix) {
+        Run run = InProcess.script("EtcdAwsCluster")
+                .env("ROLLCALL_BACKUP_URL", "s3://vault/" + prefix)
+                .args("--restore", "latest")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).contains("ROLLCALL_BACKUP_URL is not valid").doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "etcd", "etcd/prod/", "my backups/env=prod", "sauvegardé/v3.5_a+b@c", "a:b/(c)"})
+    void anOrdinaryPrefixIsAccepted(String prefix) {
+        BackupLocation location = BackupLocation.parse("s3://vault/" + prefix);
+
+        assertThat(location.plausible("--backup-url")).isEqualTo(location);
+    }
+
+    @Test
+    void anUnusualPrefixCanBeUsedOnPurpose() {
+        Run run = InProcess.script("EtcdAwsCluster")
+                .aws(Moto.shared().url())
+                .args("--list-backups", "--backup-url", "s3://no-such-vault/ring  # prod", "--literal-prefix")
+                .run();
+
+        assertThat(run.err()).contains("cannot list the backups in s3://no-such-vault/ring  # prod");
+    }
+
+    @Test
+    void anOptionThatNeedsAStoreSaysSo() {
+        Run run = InProcess.script("EtcdAwsCluster")
+                .args("--backup", "--keep-all")
+                .run();
+
+        assertThat(run.err()).contains("--keep-all has no effect", "ROLLCALL_BACKUP_URL");
     }
 }

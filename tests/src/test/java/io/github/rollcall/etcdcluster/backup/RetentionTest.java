@@ -2,9 +2,12 @@ package io.github.rollcall.etcdcluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
+import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +17,7 @@ class RetentionTest {
     private static final Retention DEFAULTS = new Retention(8, 24, 7, 4);
     private static final Retention ONLY_NEWEST = new Retention(1, 0, 0, 0);
 
-    private final List<Backup> store = new ArrayList<>();
+    private final MemoryStore store = new MemoryStore();
 
     @Test
     void recentBackupsAreDenseAndOldOnesSparse() {
@@ -22,7 +25,8 @@ class RetentionTest {
             add(DEFAULTS, 1, i * 15L, i);
         }
 
-        List<String> times = store.stream().map(b -> b.time().toString()).toList();
+        List<String> times =
+                store.list().stream().map(b -> b.time().toString()).sorted().toList();
         // The last day is a Wednesday. The rules overlap: 8 recent, 22 more hourly, 6 more daily and 2 more weekly.
         assertThat(times).hasSize(38);
         assertThat(times.subList(0, 3))
@@ -39,7 +43,7 @@ class RetentionTest {
         }
         add(DEFAULTS, 1, Duration.ofDays(400).toMinutes(), 10);
 
-        assertThat(store).hasSize(11);
+        assertThat(store.list()).hasSize(11);
     }
 
     @Test
@@ -49,7 +53,7 @@ class RetentionTest {
             add(ONLY_NEWEST, 2, i * 1000L, i * 100L);
         }
 
-        assertThat(store).containsAll(old).hasSize(3);
+        assertThat(store.list()).containsAll(old).hasSize(3);
     }
 
     @Test
@@ -60,7 +64,7 @@ class RetentionTest {
             add(ONLY_NEWEST, 1, i * 1000L, i * 100L);
         }
 
-        assertThat(store).containsAll(old).hasSize(4);
+        assertThat(store.list()).containsAll(old).hasSize(4);
     }
 
     @Test
@@ -68,7 +72,10 @@ class RetentionTest {
         add(DEFAULTS, 1, 0, 1);
         add(DEFAULTS, 1, 1, 2);
 
-        assertThat(ONLY_NEWEST.expired(store, backup(1, 2, 3))).isEmpty();
+        new Pruner(new HistoryReader(store), new RetentionRule.Given(ONLY_NEWEST))
+                .prune(new Backup("unlisted", MONDAY.plusSeconds(120), 1, 3, "3.5.30", "", 1));
+
+        assertThat(store.list()).hasSize(2);
     }
 
     @Test
@@ -78,17 +85,39 @@ class RetentionTest {
         add(DEFAULTS, 1, 2, 3);
         add(DEFAULTS, 1, 1_000_000, 3);
 
-        assertThat(ONLY_NEWEST.expired(store, verified)).containsExactly(oldest);
+        prune(ONLY_NEWEST, verified);
+
+        assertThat(store.list()).hasSize(3).doesNotContain(oldest);
+    }
+
+    @Test
+    void aWrongClockNeitherProtectsOldDataNorExpiresNewData() {
+        Provenance provenance = new Provenance("prod", 1, 1, "", List.of(), "", false);
+        store.add(MONDAY.plusSeconds(9000), 1, 5, provenance);
+        Backup newest = store.add(MONDAY, 1, 6, provenance);
+
+        prune(ONLY_NEWEST, newest);
+
+        assertThat(store.list()).containsExactly(newest);
+    }
+
+    @Test
+    void aRecordedPolicyThatIsNotUnderstoodDeletesNothing() {
+        assertThat(Retention.parse(DEFAULTS.text())).isEqualTo(DEFAULTS);
+        assertThat(Retention.parse(DEFAULTS.text() + ",monthly=12")).isEqualTo(Retention.KEEP_ALL);
+        assertThat(Retention.parse("last=0,hourly=0,daily=0,weekly=0")).isEqualTo(Retention.KEEP_ALL);
     }
 
     private Backup add(Retention retention, long cluster, long minute, long revision) {
-        Backup backup = backup(cluster, minute, revision);
-        store.add(backup);
-        store.removeAll(retention.expired(store, backup));
+        Backup backup = store.add(MONDAY.plusSeconds(minute * 60), cluster, revision, Provenance.NONE);
+        prune(retention, backup);
         return backup;
     }
 
-    private static Backup backup(long cluster, long minute, long revision) {
-        return new Backup(cluster + "-" + minute, MONDAY.plusSeconds(minute * 60), cluster, revision, "3.5.30", "", 1);
+    private void prune(Retention retention, Backup verified) {
+        Histories histories = new HistoryReader(store).read();
+        histories.of(verified).ifPresent(history -> retention
+                .expired(histories, history, verified)
+                .forEach(store::delete));
     }
 }

@@ -150,6 +150,57 @@ class WatchTest {
     }
 
     @Test
+    void aRestartedSurvivorIsSavedFromItsDatabaseFile() {
+        EtcdLab lab = lab(2);
+        Node survivor = lab.nodes().get(0);
+        lab.write("only-on-the-disk");
+        survivor.etcd().get("only-on-the-disk");
+        lab.retire(lab.nodes().get(1));
+        survivor.stop();
+        survivor.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
+        Watcher watcher = watch(lab, survivor).start(store);
+
+        watcher.metadata.spotNotice("terminate", Instant.now().plusSeconds(30));
+
+        watcher.run.says("saving its database file").says("releasing the instance without removing its member");
+        lab.retire(survivor);
+        Node next = lab.scale(1).get(0);
+        InProcess.Run restore = next.tool(store, "--restore", "latest", "--output", next.parameters.toString())
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .run();
+        assertThat(restore.exit()).as("%s", restore).isZero();
+        next.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
+        lab.awaitMembers(List.of(next));
+        assertThat(next.etcd().get("only-on-the-disk")).isPresent();
+    }
+
+    @Test
+    void aCorruptMemberIsNotBackedUpAndCanLeave() {
+        EtcdLab lab = lab(2);
+        Node corrupt = lab.nodes().get(0);
+        corrupt.raiseAlarm("CORRUPT");
+        InProcess.Run backup = corrupt.tool("--backup", store, "--endpoints", corrupt.clientUrl())
+                .run();
+        assertThat(backup.err()).contains("backing up another member instead");
+        assertThat(backup.out()).contains(".db").doesNotContain("_noquorum");
+
+        Watcher watcher = watch(lab, corrupt).start(store);
+        watcher.run.says("alarm=CORRUPT");
+        watcher.hooks.terminate();
+        eventually(all -> watcher.hooks.completions().contains("leave CONTINUE"));
+
+        Node last = lab.nodes().get(1);
+        assertThat(last.etcd().cluster().members().members())
+                .extracting(EtcdMember::name)
+                .containsExactly(last.id);
+        last.raiseAlarm("CORRUPT");
+        InProcess.Run suspect = last.tool("--backup", store, "--endpoints", last.clientUrl(), "--keep-last=1")
+                .run();
+        assertThat(suspect.err()).contains("--restore latest does not use it");
+        assertThat(keys()).contains(backup.out().strip(), suspect.out().strip());
+    }
+
+    @Test
     void anInstanceWithoutDataIsReleasedImmediately() {
         EtcdLab lab = EtcdLab.of(3);
         servers.add(lab);

@@ -23,12 +23,17 @@ public sealed interface Origin {
      * Every founder restores this backup.
      *
      * @param bump the amount that is added to the revision; 0 if the restore command cannot do that
+     * @param attempt is 1, unless an earlier restore of this backup has already used the resulting cluster ID
      */
-    record FromBackup(Backup backup, long bump) implements Origin {
+    record FromBackup(Backup backup, long bump, int attempt) implements Origin {
+        public FromBackup(Backup backup, long bump) {
+            this(backup, bump, 1);
+        }
+
         /** Founders that restored different files, or used different bumps, would otherwise get one id for different data. */
         @Override
         public String token(String base) {
-            return base + "-restore-" + backup.digest() + "-" + bump;
+            return base + "-restore-" + backup.digest() + "-" + bump + (attempt == 1 ? "" : "-" + attempt);
         }
     }
 

@@ -1,0 +1,79 @@
+package io.github.rollcall.etcdcluster.backup.internal.history;
+
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.Snapshot;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A store without content. Provenance passes through its stored form. */
+public final class MemoryStore implements HistoryStore {
+    private final Map<Backup, Description> backups = new LinkedHashMap<>();
+    private final Map<String, String> objects = new HashMap<>();
+    private long uploads;
+    int descriptionsRead;
+
+    /** Adds a backup, which is uploaded after all earlier ones whatever its time says. */
+    public Backup add(Instant time, long clusterId, long revision, Provenance provenance) {
+        uploads++;
+        String key = "etcd/" + uploads + "_r" + revision + (provenance.isSuspect() ? "_noquorum.db" : ".db");
+        Backup backup = new Backup(key, time, clusterId, revision, "3.5.30", "d" + uploads, 1);
+        backups.put(backup, new Description(Provenance.of(provenance.toMetadata()), Instant.ofEpochSecond(uploads)));
+        return backup;
+    }
+
+    @Override
+    public String url() {
+        return "s3://backups/etcd";
+    }
+
+    @Override
+    public List<Backup> list() {
+        return backups.keySet().stream().sorted(Backup.NEWEST_FIRST).toList();
+    }
+
+    @Override
+    public Contents contents() {
+        return new Contents(List.copyOf(backups.keySet()), List.copyOf(objects.keySet()), List.of());
+    }
+
+    @Override
+    public Optional<Description> describe(Backup backup) {
+        descriptionsRead++;
+        return Optional.ofNullable(backups.get(backup));
+    }
+
+    @Override
+    public Optional<String> read(String name) {
+        return Optional.ofNullable(objects.get(name));
+    }
+
+    @Override
+    public void write(String name, String text) {
+        objects.put(name, text);
+    }
+
+    @Override
+    public boolean delete(Backup backup) {
+        return backups.remove(backup) != null;
+    }
+
+    @Override
+    public void download(Backup backup, Path file) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Backup upload(Snapshot snapshot) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Backup upload(Snapshot snapshot, Provenance provenance) {
+        throw new UnsupportedOperationException();
+    }
+}
