@@ -42,7 +42,10 @@ record ClassArchive(String tool, Path folder) {
             record(command, new TrainingProcess(command, Folders.make(folder.resolve("training"))));
             return using(command);
         } catch (IOException e) {
-            log.warn("has no class archive, and will start slowly", "cause", RollcallException.reason(e));
+            log.warn(
+                    "cannot create the class archive; the command will start slowly",
+                    "cause",
+                    RollcallException.reason(e));
             for (String left : List.of("archive", "layer", "archive.config")) {
                 Folders.delete(folder.resolve(left));
             }
@@ -83,7 +86,11 @@ record ClassArchive(String tool, Path folder) {
         try {
             training.run(using(command).with("-XX:ArchiveClassesAtExit=" + folder + "/layer"), runs);
         } catch (IOException e) {
-            Log.of(tool).warn("will start slowly when it uses etcd", "cause", RollcallException.reason(e));
+            Log.of(tool)
+                    .warn(
+                            "cannot create the class archive for etcd calls; the command will start slowly when it uses etcd",
+                            "cause",
+                            RollcallException.reason(e));
             Folders.delete(folder.resolve("layer"));
         }
     }

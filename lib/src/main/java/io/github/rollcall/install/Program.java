@@ -28,9 +28,9 @@ final class Program {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             String last =
-                    output.strip().lines().reduce((earlier, later) -> later).orElse("it printed nothing");
+                    output.strip().lines().reduce((earlier, later) -> later).orElse("no output");
             throw new IOException(
-                    builder.command().get(0) + " failed with exit " + process.exitValue() + ": " + last.strip());
+                    builder.command().get(0) + " exited with " + process.exitValue() + ": " + last.strip());
         }
         return output;
     }
