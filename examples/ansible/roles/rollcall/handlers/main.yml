@@ -5,10 +5,10 @@
     name: "{{ rollcall_unit }}"
     state: restarted
   throttle: 1
-  # One that does not get into service in that time has failed.
+  # The task fails if the instance is not in service within this time.
   async: 900
   poll: 5
   when:
     - rollcall_restart and rollcall_unit | length > 0
-    # What this play has started runs the new version already.
+    # A unit that this play has started already runs the new version.
     - rollcall_before.status.ActiveState not in ['inactive', 'failed']

@@ -6,7 +6,7 @@
     dest: "{{ rollcall_home }}.tar.gz"
     mode: "0644"
 
-- name: Unpack it
+- name: Unpack the bundle
   ansible.builtin.unarchive:
     src: "{{ rollcall_home }}.tar.gz"
     dest: /opt
@@ -36,6 +36,27 @@
   when: rollcall_unit | length > 0
   notify: Restart the unit
 
+- name: Look for the needrestart exclusion, which bundles before 0.4.0 do not have
+  ansible.builtin.stat:
+    path: "{{ rollcall_home }}/etc/needrestart/conf.d/rollcall-{{ rollcall_tool }}-local.conf"
+  register: rollcall_exclusion
+
+- name: Keep needrestart from restarting the units
+  when: rollcall_exclusion.stat.exists
+  block:
+    - name: Create the configuration folder of needrestart
+      ansible.builtin.file:
+        path: /etc/needrestart/conf.d
+        state: directory
+        mode: "0755"
+
+    - name: Copy the exclusion
+      ansible.builtin.copy:
+        src: "{{ rollcall_exclusion.stat.path }}"
+        dest: /etc/needrestart/conf.d/
+        remote_src: true
+        mode: "0644"
+
 - name: Enable the unit
   ansible.builtin.systemd:
     name: "{{ rollcall_unit }}"
@@ -47,7 +68,7 @@
 - name: Start the unit
   ansible.builtin.systemd:
     name: "{{ rollcall_unit }}"
-    # Where the etcd of a package runs, systemd takes it for etcd-in-group once that is enabled: only a restart replaces it.
+    # If a package's etcd is running, systemd now treats it as etcd-in-group, and only a restart replaces it.
     state: "{{ 'restarted' if rollcall_before.status.ActiveState in ['inactive', 'failed'] else 'started' }}"
     # The first members of an etcd cluster wait for each other.
     no_block: true

@@ -85,7 +85,7 @@ public final class Bundle {
             Program.run(List.of(program, "--version"));
         } catch (IOException e) {
             throw RollcallException.of(
-                    ExitCode.CONFIG, "cannot make a bundle without " + program + " (" + wayOut + ")", e);
+                    ExitCode.CONFIG, "cannot create a bundle without " + program + " (" + wayOut + ")", e);
         }
     }
 
@@ -101,6 +101,7 @@ public final class Bundle {
                         "A Rollcall command. Its folder can be moved, and includes a Java runtime.",
                         Launcher.Location.MOVABLE);
         SystemdUnits.write(tool, root.resolve("lib/systemd/system"), SystemdUnits.BIN);
+        NeedrestartExclusion.write(tool, root.resolve("lib/systemd/system"));
         LegalFiles.write(root, tool, built.jars());
         if (tool.equals("etcd-presence")) {
             Folders.write(root.resolve("lib/docker-entrypoint"), Folders.resource("etcd-presence-entrypoint.sh"));

@@ -30,6 +30,7 @@ record DebianPackage(String tool, PackageContact contact) {
         // Links, so that the age of the jars stays, for which the class archive is.
         Program.run(List.of("cp", "-al", root.toString(), home.toString()));
         Folders.delete(home.resolve("lib/systemd"));
+        Folders.delete(home.resolve("etc"));
         for (String file : ToolFolder.links(tool)) {
             Path folder = Folders.make(usr.resolve(file).getParent());
             Files.createSymbolicLink(usr.resolve(file), folder.relativize(home.resolve(file)));
@@ -65,7 +66,7 @@ record DebianPackage(String tool, PackageContact contact) {
             Folders.write(control.resolve("postrm"), Folders.resource("debian/reload"));
             // On Ubuntu needrestart restarts what an upgrade has replaced. One file a package: several may be there.
             String file = "etc/needrestart/conf.d/rollcall-" + tool + ".conf";
-            Folders.write(tree.resolve(file), Folders.resource("debian/needrestart"));
+            Folders.write(tree.resolve(file), NeedrestartExclusion.text());
             Folders.write(control.resolve("conffiles"), "/" + file + "\n");
         }
         // Packed as they are: the units' users have to read all of it, whatever the umask is.

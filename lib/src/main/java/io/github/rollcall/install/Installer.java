@@ -117,6 +117,9 @@ public final class Installer {
         }
         if (systemd != null) {
             SystemdUnits.write(tool, Folders.make(systemd), bin);
+            if (!NeedrestartExclusion.write(tool, systemd)) {
+                Log.of(tool).info("no needrestart exclusion was written, because --unit-dir is not a system folder");
+            }
         }
         Log.of(tool).info("installed", "command", bin.resolve(tool), "lib", lib);
     }
@@ -146,6 +149,7 @@ public final class Installer {
             for (String unit : SystemdUnits.of(tool)) {
                 Files.deleteIfExists(systemd.resolve(unit));
             }
+            NeedrestartExclusion.remove(tool, systemd);
         }
         Log.of(tool).info(removed ? "removed" : "is not installed", "command", bin.resolve(tool));
     }

@@ -39,7 +39,7 @@ class BundleMakingTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
         assertThat(run.err())
-                .contains("cannot make a bundle without dpkg-deb (install")
+                .contains("cannot create a bundle without dpkg-deb (install")
                 .hasLineCount(1);
         assertThat(folder).isEmptyDirectory();
     }

@@ -1,0 +1,56 @@
+package io.github.rollcall.install;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The configuration file that keeps needrestart from restarting a tool's units after a library update. */
+@NullMarked
+final class NeedrestartExclusion {
+    /** The folders from which systemd loads units, relative to the root of a system. Longer paths come first. */
+    private static final List<String> UNIT_FOLDERS = List.of(
+            "usr/local/lib/systemd/system", "usr/lib/systemd/system", "etc/systemd/system", "lib/systemd/system");
+
+    private NeedrestartExclusion() {}
+
+    /** Returns the file's content. */
+    static String text() throws IOException {
+        return Folders.resource("needrestart.conf");
+    }
+
+    /**
+     * Writes the file into the system or the bundle that a folder of units belongs to.
+     *
+     * @return false if systemd does not load units from such a folder, and no file was written
+     */
+    static boolean write(String tool, Path unitFolder) throws IOException {
+        Optional<Path> file = file(tool, unitFolder);
+        if (file.isPresent()) {
+            Folders.write(file.get(), text());
+        }
+        return file.isPresent();
+    }
+
+    /** Deletes the file that {@link #write} has written. */
+    static void remove(String tool, Path unitFolder) throws IOException {
+        Optional<Path> file = file(tool, unitFolder);
+        if (file.isPresent()) {
+            Files.deleteIfExists(file.get());
+        }
+    }
+
+    /** The name differs from the name in the Debian package, because dpkg owns that file. */
+    private static Optional<Path> file(String tool, Path unitFolder) {
+        Path folder = unitFolder.toAbsolutePath().normalize();
+        return UNIT_FOLDERS.stream()
+                .map(Path::of)
+                .filter(folder::endsWith)
+                .findFirst()
+                .map(known -> folder.resolve("../".repeat(known.getNameCount()))
+                        .resolve("etc/needrestart/conf.d/rollcall-" + tool + "-local.conf")
+                        .normalize());
+    }
+}
