@@ -1,5 +1,5 @@
-# Builds the bundles and Debian packages for a tag, attaches them to a GitHub release, and publishes the JBang catalog to the
-# branch "catalog". See docs/releasing.md.
+# Builds the bundles, Debian packages and images for a tag, attests them, creates a GitHub release, and publishes the JBang
+# catalog to the branch "catalog". See docs/releasing.md.
 name: Release
 
 on:
@@ -48,11 +48,79 @@ jobs:
           path: dist
           if-no-files-found: error
 
+  # The Dockerfile runs programs of the bundle's architecture, so each architecture is built on its own runner.
+  images:
+    needs: bundles
+    strategy:
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          name: bundles-${{ matrix.architecture }}
+          path: dist
+      - name: Build, start and push the images
+        env:
+          ARCHITECTURE: ${{ matrix.architecture }}
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          version=${GITHUB_REF_NAME#v}
+          for tool in clustercron elb-presence etcd-aws-cluster etcd-presence lbmanager; do
+            image=ghcr.io/${GITHUB_REPOSITORY,,}/$tool:$version-$ARCHITECTURE
+            docker build --tag "$image" --build-arg "BUNDLE=$tool-$version-linux-$ARCHITECTURE" \
+              --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+              --label "org.opencontainers.image.version=$version" --file examples/docker/Dockerfile dist
+            docker run --rm --network none "$image" --version
+            docker push "$image"
+          done
+
+  manifests:
+    needs: images
+    strategy:
+      matrix:
+        tool: [clustercron, elb-presence, etcd-aws-cluster, etcd-presence, lbmanager]
+    runs-on: ubuntu-24.04
+    permissions:
+      attestations: write
+      contents: read
+      id-token: write
+      packages: write
+    steps:
+      - name: Tag both architectures with the version
+        id: manifest
+        env:
+          TOOL: ${{ matrix.tool }}
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          name=ghcr.io/${GITHUB_REPOSITORY,,}/$TOOL
+          image=$name:${GITHUB_REF_NAME#v}
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          digest=$(docker buildx imagetools inspect "$image" --format '{{json .Manifest}}' | jq -er .digest)
+          printf 'name=%s\ndigest=%s\n' "$name" "$digest" >>"$GITHUB_OUTPUT"
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ steps.manifest.outputs.name }}
+          subject-digest: ${{ steps.manifest.outputs.digest }}
+          push-to-registry: true
+
   publish:
     needs: bundles
     runs-on: ubuntu-24.04
     permissions:
+      attestations: write
       contents: write
+      id-token: write
     steps:
       # The libraries of earlier releases are built from the history.
       - uses: actions/checkout@v5
@@ -68,6 +136,10 @@ jobs:
           pattern: bundles-*
           merge-multiple: true
           path: dist
+      - name: Attest the release files
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-path: dist/*
       - name: Publish the catalog
         env:
           GH_TOKEN: ${{ github.token }}
