@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = {
             "",
             "Writes the catalog, the scripts and a Maven repository with the library, including earlier releases. A folder"
-                    + " also gets bundles, cloud-init files and an index page, and can be served by any static web server."
+                    + " also gets bundles, their installer, cloud-init files and an index page, for any static web server."
                     + " Run it again to publish a newer version.",
             ""
         },

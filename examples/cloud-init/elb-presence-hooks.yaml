@@ -1,33 +1,20 @@
 #cloud-config
 # Runs nginx, keeps the instance in the target group "web" and completes the lifecycle hooks "ready" and "drain".
 # examples/terraform/web creates such a group. Its role needs elb-presence.json and lifecycle-hooks.json of examples/iam.
-# The tool is a bundle from your web server and includes its own Java. `./jbang publish` builds the bundle, and writes
-# your URL and the version into this file.
-package_update: true
-# For Debian and Ubuntu. On Amazon Linux 2023: no curl (curl-minimal is there).
-packages:
-  - curl
-  - nginx
+# It is written for Debian, Ubuntu and Amazon Linux 2023.
+# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
     content: |
       TARGET_GROUP=web
-  - path: /etc/systemd/system/elb-presence@nginx.service.d/hooks.conf
+      OPTIONS=--launch-hook ready --termination-hook drain
+  # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
+  - path: /var/lib/cloud/scripts/per-boot/rollcall-elb-presence
+    permissions: '0755'
     content: |
-      [Service]
-      ExecStart=
-      ExecStart=/usr/local/bin/elb-presence --drain-timeout 60s --leave-on spot,scale-in --launch-hook ready --termination-hook drain
-runcmd:
-  - |
-    set -e
-    bundle=elb-presence-VERSION-linux-$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/').tar.gz
-    cd /tmp
-    curl -fsS --retry 10 --retry-connrefused -O -O "https://rollcall.example.com/bundles/{$bundle,$bundle.sha256}"
-    sha256sum -c "$bundle.sha256"
-    tar -xzf "$bundle" -C /opt
-    rm "$bundle" "$bundle.sha256"
-    ln -sf /opt/elb-presence-VERSION/bin/elb-presence /usr/local/bin/elb-presence
-    cp /opt/elb-presence-VERSION/lib/systemd/system/*.service /etc/systemd/system/
-    systemctl daemon-reload
-    # Amazon Linux does not enable a service when it is installed, so nginx would not start after a reboot.
-    systemctl enable --now --no-block nginx elb-presence@nginx
+      #!/bin/sh -e
+      url=https://rollcall.example.com digest=INSTALLER_SHA256
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      echo "$digest  /run/rollcall.sh" | sha256sum -c
+      sh /run/rollcall.sh --url $url elb-presence --package nginx --start nginx --start elb-presence@nginx
+      rm "$0"

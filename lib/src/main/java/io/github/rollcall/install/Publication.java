@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes the files of one publication into a folder. Each file is replaced atomically. */
@@ -24,9 +25,21 @@ final class Publication {
     /** In a cloud-init file, this line stands for the text of a script. */
     private static final Pattern PASTE = Pattern.compile("(?m)^( +)@(scripts/\\w+\\.java)@\\n");
 
+    /** These characters of a URL are percent-encoded, so that the URL can be a word in a shell script. */
+    private static final Pattern SPECIAL_IN_SHELL = Pattern.compile("['$`\\\\;|(){}*!]");
+
     private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
-    private static final List<String> CHECKSUMMED =
-            List.of("maven", "scripts", "releases", "bundles", "cloud-init", "index.html", ToolSource.CATALOG);
+    private static final List<String> CHECKSUMMED = List.of(
+            "maven",
+            "scripts",
+            "releases",
+            "bundles",
+            InstallerScript.NAME,
+            InstallerScript.BY_DIGEST,
+            "cloud-init",
+            "cloudformation",
+            "index.html",
+            ToolSource.CATALOG);
     /** Files whose names start with a dot are still being written. */
     private static final String SUMS =
             "find -L \"$@\" -type f ! -path '*/.*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum";
@@ -68,7 +81,7 @@ final class Publication {
             long changed = Math.max(
                     library, checkout.resolve(catalog.script(tool)).toFile().lastModified());
             Path bundle = to.resolve(Bundle.fileName(tool, version));
-            if (!tool.equals("install") && bundle.toFile().lastModified() < Math.max(changed, jdk.toMillis())) {
+            if (ToolSource.isTool(tool) && bundle.toFile().lastModified() < Math.max(changed, jdk.toMillis())) {
                 long begun = System.currentTimeMillis();
                 maker.make(List.of(tool), to);
                 // A change that was made meanwhile is not in the bundle, and must count as newer.
@@ -100,10 +113,13 @@ final class Publication {
     private void addLibrary(String release) throws IOException {
         List<String> files = new ArrayList<>(
                 List.of(artifact("rollcall-parent", release, ".pom"), artifact("rollcall", release, ".pom")));
-        String sources = artifact("rollcall", release, "-sources.jar");
-        if (Files.exists(repository.resolve(sources))) {
-            files.add(sources);
-        }
+        // Earlier releases do not have all of these.
+        Stream.of(
+                        artifact("rollcall", release, "-sources.jar"),
+                        artifact("rollcall-all", release, ".pom"),
+                        artifact("rollcall-all", release, ".jar"))
+                .filter(file -> Files.exists(repository.resolve(file)))
+                .forEach(files::add);
         files.add(artifact("rollcall", release, ".jar"));
         Path maven = folder.resolve("maven");
         for (String file : files) {
@@ -133,18 +149,25 @@ final class Publication {
         writeCatalog(earlier, to);
     }
 
-    /** Adds the cloud-init examples, with the URL, the version and any pasted script filled in. */
-    void addCloudInitFiles() throws IOException {
-        for (Path example : Folders.list(checkout.resolve("examples/cloud-init"))) {
-            String config = Files.readString(example)
-                    .replace("https://rollcall.example.com", url)
-                    .replace("VERSION", version);
-            Matcher paste = PASTE.matcher(config);
-            if (paste.find()) {
-                String script = Files.readString(checkout.resolve(paste.group(2)));
-                config = config.replace(paste.group(), script.replaceAll("(?m)^(?=.)", paste.group(1)));
+    /** Adds the installer of the bundles, and the recipes with the URL, the installer's digest and any pasted script filled in. */
+    void addInstallerAndRecipes() throws IOException {
+        String address = SPECIAL_IN_SHELL.matcher(url).replaceAll(special -> "%%%02X"
+                .formatted((int) special.group().charAt(0)));
+        String digest = InstallerScript.publish(folder, address, version);
+        for (String kind : List.of("cloud-init", "cloudformation")) {
+            Path examples = checkout.resolve("examples").resolve(kind);
+            for (Path example : Files.isDirectory(examples) ? Folders.list(examples) : List.<Path>of()) {
+                String recipe = Files.readString(example)
+                        .replace("VERSION", version)
+                        .replace("INSTALLER_SHA256", digest)
+                        .replace("https://rollcall.example.com", address);
+                Matcher paste = PASTE.matcher(recipe);
+                if (paste.find()) {
+                    String script = Files.readString(checkout.resolve(paste.group(2)));
+                    recipe = recipe.replace(paste.group(), script.replaceAll("(?m)^(?=.)", paste.group(1)));
+                }
+                Folders.write(folder.resolve(kind).resolve(example.getFileName()), recipe);
             }
-            Folders.write(folder.resolve("cloud-init").resolve(example.getFileName()), config);
         }
     }
 

@@ -63,7 +63,7 @@ public final class Publisher {
     }
 
     /**
-     * Publishes the catalog, bundles, cloud-init files and an index page to a folder. Clients can use the folder meanwhile, and
+     * Publishes the catalog, bundles, their installer, cloud-init files and an index page to a folder. Clients can use the folder meanwhile, and
      * the next publication completes one that was interrupted.
      *
      * @param url the address at which clients reach the folder
@@ -84,7 +84,7 @@ public final class Publisher {
             publication.addBundles(maker);
             preparation.run();
             publication.addLibrariesAndScripts();
-            publication.addCloudInitFiles();
+            publication.addInstallerAndRecipes();
             publication.addIndexPage();
             publication.finish();
             LOG.info("published", "version", publication.version(), "folder", folder, "url", base);

@@ -24,7 +24,7 @@ record ToolSource(String jbang, String suffix, Path checkout) {
     /** The catalog in a checkout, and in what is published. */
     static final String CATALOG = Catalog.FILE;
     /** Aliases that are no tools. */
-    private static final List<String> HELPERS = List.of("install", "demo", "publish");
+    private static final List<String> HELPERS = List.of("install", "demo", "publish", "shell");
 
     /** @param from a checkout's folder, or a catalog as JBang knows it */
     static ToolSource of(String from) {
@@ -56,9 +56,17 @@ record ToolSource(String jbang, String suffix, Path checkout) {
         }
     }
 
+    /** Returns true if an alias is a tool that can be installed and bundled. */
+    static boolean isTool(String alias) {
+        return !HELPERS.contains(alias);
+    }
+
     /** Refuses names that are not tools; those of a catalog are JBang's to refuse. */
     void requireTools(List<String> names) {
         names.forEach(ToolSource::requireName);
+        if (checkout == null && names.contains("shell")) {
+            throw new RollcallException(ExitCode.USAGE, "'shell' cannot be installed; run it with JBang");
+        }
         if (checkout != null) {
             TreeSet<String> tools =
                     new TreeSet<>(catalog().getAsJsonObject("aliases").keySet());

@@ -25,6 +25,7 @@ class WebGroupRecipeTest extends InstanceScene {
     private final String terraform = example("terraform/web/main.tf");
     private final String policy = example("terraform/web/policy.json");
     private final String userData = example("cloud-init/elb-presence-hooks.yaml");
+    private final String unit = example("systemd/elb-presence@.service");
 
     WebGroupRecipeTest() throws IOException {
         super(Moto.shared());
@@ -59,8 +60,7 @@ class WebGroupRecipeTest extends InstanceScene {
         assertThat(userData).contains(all("file\\(var.user_data\\), \"([^\"]+)\"", terraform));
         assertThat(Integer.valueOf(
                         all("deregistration_delay = (\\d+)", terraform).get(0)))
-                .isLessThan(
-                        Integer.valueOf(all("--drain-timeout (\\d+)s", userData).get(0)));
+                .isLessThan(Integer.valueOf(all("--drain-timeout (\\d+)s", unit).get(0)));
     }
 
     @Test
@@ -70,8 +70,10 @@ class WebGroupRecipeTest extends InstanceScene {
                 .terminationHook(hook("EC2_INSTANCE_TERMINATING"))
                 .launch();
         aws.with(group);
-        String[] options = all("ExecStart=/usr/local/bin/elb-presence (.*)", userData)
+        String[] options = all("ExecStart=/usr/local/bin/elb-presence (.*)", unit)
                 .get(0)
+                .replace("${LEAVE_ON}", all("Environment=LEAVE_ON=(\\S+)", unit).get(0))
+                .replace("$OPTIONS", all("OPTIONS=(.*)", userData).get(0))
                 .split(" ");
         Run run = started(elbPresence(options).env("TARGET_GROUP", moto.targetGroup(TargetTypeEnum.INSTANCE)));
         eventually(() -> group.state().equals("InService"));

@@ -142,7 +142,7 @@ class PublisherTest {
 
         assertThat(bundlesMade)
                 .contains("clustercron", "lbmanager")
-                .doesNotContain("elb-presence", "install", "after the library");
+                .doesNotContain("elb-presence", "install", "shell", "after the library");
     }
 
     /** This one, as old as can be, with a library that is as old. */
@@ -235,7 +235,7 @@ class PublisherTest {
                 .hasSizeGreaterThan(5)
                 .allSatisfy(file -> assertThat(files.get(file))
                         .hasSizeLessThan(16 * 1024)
-                        .doesNotContain("rollcall.example.com", "VERSION"));
+                        .doesNotContain("rollcall.example.com", "VERSION", "INSTALLER_SHA256"));
         assertThat(files.get("cloud-init/clustercron-paste.yaml").replaceAll("(?m)^ {6}", ""))
                 .as("the script is in it whole")
                 .contains(files.get("scripts/ClusterCron.java"));
@@ -243,12 +243,11 @@ class PublisherTest {
 
     /** No name server knows the host: only by the proxy is it reached. */
     @Test
-    void userDataFetchTheBundleThroughAProxy() throws IOException {
-        String bundle = bundle("elb-presence").getFileName().toString();
+    void userDataFetchesTheInstallerThroughAProxy() throws IOException {
         String fetch = publish()
                 .get("cloud-init/elb-presence.yaml")
-                .replaceFirst("(?s).*\n +(bundle=.*sha256sum -c [^\n]*).*", "$1")
-                .replace("cd /tmp\n", "")
+                .replaceFirst("(?s).*\n +(url=.*sha256sum -c).*", "$1")
+                .replace("/run/", "")
                 .replace(URL, "http://tools.example");
         assertThat(fetch).contains("curl ", "sha256sum");
         try (WebFolder proxy = new WebFolder(site)) {
@@ -258,7 +257,28 @@ class PublisherTest {
 
             assertThat(run.exit()).as("%s", run).isZero();
         }
-        assertThat(folder.resolve("tmp").resolve(bundle)).hasContent("bundle");
+        assertThat(folder.resolve("tmp/rollcall.sh")).hasSameTextualContentAs(site.resolve("install.sh"));
+    }
+
+    @Test
+    void theUrlStaysOneWordInTheRecipesAndTheTemplate() throws Exception {
+        new Publisher(ToolRunner.root(), repository, this::makeBundle).publish(site, URL + "/o'hare;$x");
+
+        for (String file : List.of("install.sh", "cloud-init/lbmanager.yaml", "cloudformation/etcd-in-group.yaml")) {
+            assertThat(site.resolve(file))
+                    .content()
+                    .contains(URL + "/o%27hare%3B%24x")
+                    .doesNotContain("INSTALLER_SHA256");
+        }
+    }
+
+    @Test
+    void theArtifactOfTheShellIsPublished() throws IOException {
+        String all = "io/github/rollcall/rollcall-all/" + VERSION + "/rollcall-all-" + VERSION;
+        write(repository.resolve(all + ".pom"), "pom");
+        write(repository.resolve(all + ".jar"), "jar");
+
+        assertThat(publish()).containsKeys("maven/" + all + ".pom", "maven/" + all + ".jar");
     }
 
     @ParameterizedTest

@@ -15,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -105,6 +104,7 @@ class ExamplesTest extends ElbPresenceScene {
                 .matcher(Files.readString(unit)
                         .replaceAll("(?m)^#.*", "")
                         .replace("$PRESENCE", "--all --host-ip 10.0.1.7")
+                        .replace("${LEAVE_ON}", "spot,scale-in")
                         .replace("${LINGER}", "15s")
                         .replace(" $OPTIONS", "")
                         .replace("${KEY}", "elb/us-east-1/web/multiple"));
@@ -147,16 +147,8 @@ class ExamplesTest extends ElbPresenceScene {
     void aCloudConfigSuitsAmazonLinuxAndNeedsNoCheckout(Path config) throws Exception {
         String text = Files.readString(config);
         assertThat(text).doesNotContain("git ", "- git", "maven\n", "mvn");
-        Map.of(
-                        "curl", "no curl",
-                        "cron", "cronie",
-                        "docker.io", "docker",
-                        "default-jdk-headless", "java-17-amazon-corretto-devel")
-                .forEach((debian, amazon) -> {
-                    if (text.contains("\n  - " + debian + "\n")) {
-                        assertThat(text).containsPattern("# .*On Amazon Linux 2023: .*" + amazon);
-                    }
-                });
+        // Package names and managers differ between the systems, so only the installer may use them.
+        assertThat(text).doesNotContain("packages:", "apt-get", "dnf ").contains("INSTALLER_SHA256");
     }
 
     @Test

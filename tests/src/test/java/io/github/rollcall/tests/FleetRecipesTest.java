@@ -1,7 +1,6 @@
 package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.bertramlabs.plugins.hcl4j.HCLParser;
 import io.github.rollcall.harness.Moto;
@@ -18,9 +17,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** {@code examples/terraform} and {@code examples/cloudformation}: a group that founds, joins and leaves an etcd cluster. */
@@ -38,9 +34,6 @@ class FleetRecipesTest {
                 {"ParameterKey": "SecurityGroupIds", "ParameterValue": group}])
             print({o["OutputKey"]: o["OutputValue"] for o in stack.describe_stacks()["Stacks"][0]["Outputs"]}["Group"])
             """;
-
-    @TempDir
-    private Path folder;
 
     private static String cloudConfig() throws Exception {
         return Files.readString(EXAMPLES.resolve("cloud-init/etcd-in-group.yaml"));
@@ -146,20 +139,6 @@ class FleetRecipesTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"3.3.25, 1", "3.4.23, 0", "3.10.0, 0"})
-    void userDataStopsAtAnEtcdThatIsTooOld(String version, int exit) throws Exception {
-        stub("etcd", "echo 'etcd Version: " + version + "'");
-        String check = cloudConfig().replaceFirst("(?s).*\n(    set -e\n.*?)    bundle=.*", "$1");
-
-        Run run = ToolRunner.command("sh", "-c", check)
-                .env("PATH", folder + ":/usr/bin:/bin")
-                .run();
-
-        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
-        assertThat(run.err().contains("needs etcd 3.4 or later")).isEqualTo(exit != 0);
-    }
-
     @Test
     void bothRecipesGrantEveryActionOfTheIamExamples() throws Exception {
         String terraform = Files.readString(EXAMPLES.resolve("terraform/main.tf"))
@@ -180,12 +159,5 @@ class FleetRecipesTest {
     /** Returns the user data with the changes that the Terraform example makes to it. */
     private static String withBackups(String url) throws Exception {
         return cloudConfig().replace("#ROLLCALL_", "ROLLCALL_").replace("s3://BUCKET/PREFIX", url);
-    }
-
-    /** A command that logs how it is called. */
-    private void stub(String name, String then) throws Exception {
-        Path file = Files.writeString(
-                folder.resolve(name), "#!/bin/sh\necho \"" + name + " $*\" >> " + folder + "/log\n" + then + "\n");
-        assumeTrue(file.toFile().setExecutable(true));
     }
 }

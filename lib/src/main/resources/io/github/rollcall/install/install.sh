@@ -1,0 +1,196 @@
+#!/bin/sh
+# Installs tools of Rollcall @VERSION@ from their bundles, on Debian, Ubuntu or Amazon Linux 2023. `./jbang publish` wrote this file.
+set -eu
+umask 022
+
+version='@VERSION@'
+url='@URL@'
+# The installer refuses a bundle that does not have this digest.
+bundles='
+@BUNDLES@'
+patience=${ROLLCALL_RETRY_SECONDS:-300}
+
+usage() {
+  cat <<END
+Usage: sh install.sh [OPTION]... [TOOL]...
+Installs each TOOL in /opt, with its command, its systemd units and its exclusion from needrestart.
+
+  --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system.
+  --start UNIT    Enable and start a unit. A unit that is already running is restarted.
+  --url URL       The address of the publication (default: $url).
+
+A failed download is retried for ROLLCALL_RETRY_SECONDS (default: 300).
+END
+}
+
+say() { printf 'rollcall-install: %s\n' "$1" >&2; }
+fail() { say "error: $2"; exit "$1"; }
+has() { command -v "$1" >/dev/null; }
+
+# Runs a command until it succeeds. The first argument describes the command.
+retry() {
+  task=$1 deadline=$(($(date +%s) + patience))
+  shift
+  until "$@"; do
+    [ "$(date +%s)" -lt "$deadline" ] || fail 69 "cannot $task; see the messages above"
+    say "cannot $task; retrying in 5 seconds"
+    sleep 5
+  done
+}
+
+digest_of() { printf '%s\n' "$bundles" | sed -n "s/  $1-$version-linux-$architecture.tar.gz\$//p"; }
+
+download() {
+  curl -fsSL --connect-timeout 20 --speed-time 30 -o "$2" "$url/sha256/$1" || return 1
+  [ "$(sha256sum <"$2")" = "$1  -" ] || { say "refusing $url/sha256/$1: it does not have the expected digest"; return 1; }
+}
+
+# Replaces a file atomically.
+place() {
+  mkdir -p "${2%/*}"
+  cp "$1" "$2.new"
+  mv -f "$2.new" "$2"
+}
+
+install_tool() {
+  home=/opt/$1-$version staging=/opt/.$1.new link=/usr/local/bin/$1 digest=$(digest_of "$1")
+  [ ! -e "$link" ] || grep -q 'Rollcall command' "$link" || fail 78 "$link exists and was not installed by Rollcall; move it"
+  if [ "$(cat "$home/.sha256" 2>/dev/null)" != "$digest" ]; then
+    rm -rf "$staging"
+    mkdir -p "$staging"
+    retry "download the bundle of $1" download "$digest" "$staging/bundle"
+    tar -xzf "$staging/bundle" -C "$staging"
+    "$staging/$1-$version/bin/$1" --version >/dev/null || fail 70 "$1 does not start on this system, so it was not installed"
+    # After a power failure, the digest must not be on the disk without the files.
+    sync -f "$staging"
+    echo "$digest" >"$staging/$1-$version/.sha256"
+    [ ! -e "$home" ] || mv "$home" "$staging/replaced"
+    mv "$staging/$1-$version" "$home"
+    ! has restorecon || restorecon -R "$home"
+  fi
+  rm -rf "$staging"
+  mkdir -p "${link%/*}"
+  ln -sf "$home/bin/$1" "$link"
+  for file in "$home"/lib/systemd/system/*; do
+    [ ! -f "$file" ] || place "$file" "/etc/systemd/system/${file##*/}"
+  done
+  for file in "$home"/etc/needrestart/conf.d/*; do
+    [ ! -f "$file" ] || place "$file" "/etc/needrestart/conf.d/${file##*/}"
+  done
+  say "installed $1 $version"
+}
+
+apt_install() {
+  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+  # One unreachable repository must not prevent an installation from another.
+  apt-get -q update || true
+  apt-get -q -y -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold install "$@" </dev/null && return
+  # apt does not continue by itself after an installation was interrupted.
+  dpkg --force-confold --configure --pending </dev/null
+  return 1
+}
+
+# Installs packages that are missing. The first argument has their names on Debian and Ubuntu, the second on Amazon Linux.
+# shellcheck disable=SC2086 # An argument can have several names.
+install_packages() {
+  if has apt-get; then
+    # shellcheck disable=SC2016 # dpkg-query expands the field.
+    [ "$(dpkg-query -W -f '${db:Status-Status}\n' $1 2>&1 | sort -u)" = installed ] || retry "install $1" apt_install $1
+  elif has dnf; then
+    rpm -q $2 >/dev/null || retry "install $2" dnf -y install $2
+  else
+    fail 78 "cannot install $1: this system has neither apt-get nor dnf"
+  fi
+}
+
+has_jdk() { javac -version 2>&1 | grep -Eq '^javac (1[7-9]|[2-9][0-9])'; }
+
+install_jdk() {
+  has_jdk || install_packages default-jdk-headless java-17-amazon-corretto-devel
+  # On Ubuntu 22.04 the default JDK is Java 11.
+  has_jdk || install_packages openjdk-17-jdk-headless java-17-amazon-corretto-devel
+  has_jdk || fail 78 'Rollcall needs JDK 17 or later: install one, or use a bundle'
+}
+
+install_etcd() {
+  if ! has etcd; then
+    # The package's own unit must not start and create a cluster.
+    [ -e /etc/systemd/system/etcd.service ] || systemctl mask etcd.service
+    # Amazon Linux has etcd in its supplementary repository, SPAL.
+    has apt-get || install_packages etcd-server spal-release
+    install_packages 'etcd-server etcd-client' etcd
+  fi
+  found=$(ETCD_UNSUPPORTED_ARCH=arm64 etcd --version) || fail 78 'etcd is installed but does not start'
+  case $found in *'etcd Version: 2.'* | *'etcd Version: 3.'[0-3].*)
+    fail 78 'Rollcall needs etcd 3.4 or later: use Debian 12, Ubuntu 24.04 or Amazon Linux 2023, or put a newer etcd in /usr/local/bin' ;;
+  esac
+  id etcd >/dev/null 2>&1 || useradd --system --home-dir /var/lib/etcd etcd
+  systemctl unmask etcd.service
+}
+
+install_package() {
+  case $1 in
+    cron)
+      install_packages cron cronie
+      # Amazon Linux does not start a service when it is installed.
+      has apt-get || systemctl enable --now --no-block crond
+      ;;
+    docker) has dockerd || install_packages docker.io docker ;;
+    etcd) install_etcd ;;
+    jdk) install_jdk ;;
+    *) install_packages "$1" "$1" ;;
+  esac
+}
+
+# shellcheck disable=SC2086 # Each list has several names.
+start_units() {
+  systemctl enable "$@"
+  # If a package's etcd is running, systemd now treats it as etcd-in-group, and only a restart replaces it.
+  running=
+  for unit; do
+    case $(systemctl is-active "$unit") in active | activating) running="$running $unit" ;; esac
+  done
+  # Nothing waits for the units, because some become ready only when other instances have started.
+  [ -z "$running" ] || systemctl restart --no-block $running
+  systemctl start --no-block "$@"
+}
+
+require_name() {
+  case $2 in '' | -* | *[!A-Za-z0-9@._:+-]*) fail 64 "'$2' is not a valid name for $1" ;; esac
+}
+
+tools='' packages='' units=''
+architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+while [ $# -gt 0 ]; do
+  case $1 in
+    --package) require_name "$1" "${2-}"; packages="$packages $2"; shift ;;
+    --start) require_name "$1" "${2-}"; units="$units $2"; shift ;;
+    --url)
+      case ${2-} in http://?* | https://?*) url=${2%/} ;; *) fail 64 '--url needs an http or https URL' ;; esac
+      shift
+      ;;
+    -h | --help) usage; exit ;;
+    -*) fail 64 "unknown option '$1'; see --help" ;;
+    *)
+      require_name 'a tool' "$1"
+      [ -n "$(digest_of "$1")" ] || fail 78 "this publication has no bundle of '$1' $version for $architecture"
+      tools="$tools $1"
+      ;;
+  esac
+  shift
+done
+[ -n "$tools$packages$units" ] || fail 64 'nothing to install; see --help'
+case $patience in '' | 0?* | *[!0-9]*) fail 64 "ROLLCALL_RETRY_SECONDS is '$patience': expected a number of seconds" ;; esac
+[ "$(id -u)" = 0 ] || fail 77 'run the installer as root'
+
+if [ -n "$tools" ]; then
+  # Installations wait for each other.
+  exec 9>/run/rollcall-install.lock
+  flock 9
+  for tool in $tools; do install_tool "$tool"; done
+  exec 9>&-
+  [ ! -d /run/systemd/system ] || systemctl daemon-reload
+fi
+for package in $packages; do install_package "$package"; done
+# shellcheck disable=SC2086 # The list has several names.
+[ -z "$units" ] || start_units $units

@@ -1,0 +1,131 @@
+package io.github.rollcall.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.tool.Digests;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests what the guests cannot show. Amazon Linux is not available to the tests, so its commands are replaced by scripts that
+ * record their arguments. The PATH has no other command that changes a system.
+ */
+class InstallerScriptTest {
+    @TempDir
+    private Path folder;
+
+    private Path bin;
+
+    @BeforeEach
+    void publishTheScript() throws IOException {
+        publish();
+        bin = Files.createDirectory(folder.resolve("bin"));
+        for (String harmless : List.of("sed", "grep", "uname", "date", "cat", "cp")) {
+            Path program = Path.of("/usr/bin", harmless);
+            Files.createSymbolicLink(
+                    bin.resolve(harmless), Files.exists(program) ? program : Path.of("/bin", harmless));
+        }
+        Folders.write(bin.resolve("id"), "#!/bin/sh\necho 0\n");
+        Folders.write(bin.resolve("rpm"), "#!/bin/sh\nexit 1\n");
+        Folders.write(folder.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: 3.5.13'\n");
+        Folders.write(folder.resolve("javac"), "#!/bin/sh\necho 'javac 17.0.1'\n");
+        record("systemctl", "");
+        record("sleep", "");
+        record("dnf", "case $3 in etcd) cp etcd bin ;; java-*) cp javac bin ;; esac");
+    }
+
+    private String publish() throws IOException {
+        return InstallerScript.publish(folder, "http://127.0.0.1:1", "1.0");
+    }
+
+    private void record(String command, String then) throws IOException {
+        Folders.write(bin.resolve(command), "#!/bin/sh\necho \"" + command + " $*\" >>log\n" + then + "\n");
+    }
+
+    private ToolRunner installer(String arguments) {
+        return ToolRunner.command("/bin/sh", "install.sh")
+                .args(arguments.split(" ", -1))
+                .env("PATH", bin.toString());
+    }
+
+    private Run run(ToolRunner installer, int exit) {
+        Run run = installer.start(folder, "");
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        return run;
+    }
+
+    @Test
+    void amazonLinuxGetsItsOwnPackageNames() throws IOException {
+        run(installer("--package nginx --package cron --package docker --package jdk --package etcd"), 0);
+
+        assertThat(Files.readAllLines(folder.resolve("log")))
+                .contains("systemctl enable --now --no-block crond")
+                .filteredOn(line -> line.startsWith("dnf "))
+                .map(line -> line.replace("dnf -y install ", ""))
+                .containsExactly("nginx", "cronie", "docker", "java-17-amazon-corretto-devel", "spal-release", "etcd");
+    }
+
+    @Test
+    void aFailedInstallationIsRetriedAndThenReported() throws IOException {
+        record("dnf", "[ -e failed ] || { : >failed; exit 1; }");
+        assertThat(run(installer("--package nginx"), 0).err()).contains("cannot install nginx; retrying");
+
+        record("dnf", "exit 1");
+        Run run = run(installer("--package nginx --start nginx").env("ROLLCALL_RETRY_SECONDS", "0"), 69);
+
+        assertThat(run.err()).contains("error: cannot install nginx");
+        assertThat(folder.resolve("log")).content().doesNotContain("systemctl");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.3.25, 78", "3.4.23, 0", "3.10.0, 0"})
+    void anEtcdThatIsTooOldIsRefused(String version, int exit) throws IOException {
+        Folders.write(bin.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: " + version + "'\n");
+
+        Run run = run(installer("--package etcd"), exit);
+
+        assertThat(run.err().contains("needs etcd 3.4 or later")).isEqualTo(exit != 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--package nginx --pakage x, 64, unknown option '--pakage'",
+        "--package, 64, is not a valid name for --package",
+        "--start --package, 64, is not a valid name for --start",
+        "--url example.com, 64, --url needs an http or https URL",
+        "../x, 64, is not a valid name for a tool",
+        "--package nginx lbmanager, 78, has no bundle of 'lbmanager' 1.0 for"
+    })
+    void badInputIsRefusedBeforeAnyChange(String arguments, int exit, String message) {
+        assertThat(run(installer(arguments), exit).err()).contains(message);
+        assertThat(folder.resolve("log")).doesNotExist();
+    }
+
+    @Test
+    void aNewBundleOfTheSameVersionLeavesTheFilesOfExistingUserData() throws IOException {
+        Path bundle = Files.writeString(folder.resolve("bundles/tool-1.0-linux-arm64.tar.gz"), "first");
+        Files.writeString(folder.resolve("bundles/tool-0.9-linux-arm64.tar.gz"), "another version");
+        String first = publish();
+        Files.writeString(bundle, "second");
+
+        String second = publish();
+
+        String firstBundle = Digests.hex("SHA-256", "first".getBytes(StandardCharsets.UTF_8));
+        assertThat(folder.resolve("sha256/" + first))
+                .content()
+                .contains(firstBundle + "  " + bundle.getFileName())
+                .doesNotContain("tool-0.9");
+        assertThat(folder.resolve("sha256/" + firstBundle)).hasContent("first");
+        assertThat(folder.resolve("sha256/" + second)).content().doesNotContain(firstBundle);
+    }
+}
