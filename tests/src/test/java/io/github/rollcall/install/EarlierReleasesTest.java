@@ -38,7 +38,7 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9"})
+    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63"})
     void thePinnedLibraryIsBuiltOnceFromItsCommit(String version, String commit) throws IOException {
         Path tool = fileAt(commit, "scripts/ClusterCron.java", folder);
         Path operatorScript = fileAt(commit, "examples/operator/drain-node.java", folder);
@@ -54,9 +54,11 @@ class EarlierReleasesTest {
         assertThat(first.errWithBuilding()).contains("installing Rollcall " + version + " from commit " + commit);
         assertThat(second.out()).as("%s", second).startsWith("clustercron " + version);
         assertThat(second.errWithBuilding()).doesNotContain("installing Rollcall");
-        assertThat(second.err())
-                .as("an earlier release needs the variable itself, to pass it on to its command")
-                .contains("Picked up JAVA_TOOL_OPTIONS: -Dapp=1");
+        if (version.matches("0\\.[12]\\..*")) {
+            assertThat(second.err())
+                    .as("a release before 0.3.0 needs the variable itself, to pass it on to its command")
+                    .contains("Picked up JAVA_TOOL_OPTIONS: -Dapp=1");
+        }
     }
 
     @Test
