@@ -11,16 +11,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Bundles of a tool, made once for all tests, and plain JBang. */
-final class Packed {
+public final class Packed {
     /** Before, an archive of classes would not fit where a bundle is unpacked. */
-    static final boolean ARCHIVED = ToolRunner.release(ToolRunner.NEWEST_JDK) >= 25;
+    public static final boolean ARCHIVED = ToolRunner.release(ToolRunner.NEWEST_JDK) >= 25;
 
     private static final Map<String, Path> BUNDLES = new ConcurrentHashMap<>();
 
     private Packed() {}
 
     /** The folder with a tool's bundles, its Debian package among them. */
-    static Path bundles(String tool) {
+    public static Path bundles(String tool) {
+        // With -Drollcall.bundles=DIR, the bundles in DIR/TOOL are used instead, which saves a minute per tool.
+        String kept = System.getProperty("rollcall.bundles");
+        if (kept != null && Files.isDirectory(Path.of(kept, tool))) {
+            return Path.of(kept, tool);
+        }
         return BUNDLES.computeIfAbsent(tool, t -> {
             try {
                 Path folder = Files.createTempDirectory("rollcall-bundles");
@@ -43,7 +48,7 @@ final class Packed {
     }
 
     /** A tool's bundle. @param ending such as {@code .tar.gz} */
-    static Path bundle(String tool, String ending) {
+    public static Path bundle(String tool, String ending) {
         return bundles(tool).resolve(fileName(tool, ending));
     }
 
@@ -57,7 +62,7 @@ final class Packed {
     }
 
     /** JBang's own launcher does no more: it runs what JBang prints when that ends with 255. @param jars JBang's */
-    static String jbang(String java, String jars) {
+    public static String jbang(String java, String jars) {
         return """
                 #!/bin/sh
                 out=$("%s" $JBANG_JAVA_OPTIONS -XX:TieredStopAtLevel=1 "-Duser.home=$HOME" -cp "%s/*" dev.jbang.Main "$@")

@@ -1,0 +1,97 @@
+package io.github.rollcall.install.boot;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.Publisher;
+import io.github.rollcall.tests.Packed;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A network for guests with AWS, an apt mirror and a publication. Tests are skipped if this machine cannot boot a guest. */
+abstract class BootScene {
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    @TempDir
+    Path folder;
+
+    Moto moto;
+    AwsProxy aws;
+    Vpc vpc;
+    Path site;
+    FaultyServer web;
+    FaultyServer mirror;
+    /** The address at which guests reach the publication. */
+    URI url;
+
+    @BeforeEach
+    void createTheNetwork() throws IOException {
+        Guest.whyNot().ifPresent(reason -> abort(reason));
+        moto = Moto.shared();
+        aws = closedAfterwards(AwsProxy.before(moto));
+        vpc = closedAfterwards(new Vpc());
+        site = folder.resolve("site");
+        web = closedAfterwards(new FaultyServer(site));
+        mirror = closedAfterwards(new FaultyServer(Guest.MIRROR));
+        url = vpc.expose(web.url());
+    }
+
+    @AfterEach
+    void closeEverything() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+    }
+
+    <T extends AutoCloseable> T closedAfterwards(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    /** Publishes the checkout with the real bundles of these tools, which all tests share. */
+    void publish(String... tools) throws IOException, InterruptedException {
+        Path bundles = Files.createDirectories(site.resolve("bundles"));
+        for (String tool : tools) {
+            for (String ending : List.of(".tar.gz", ".tar.gz.sha256")) {
+                Path bundle = Packed.bundle(tool, ending);
+                Files.createSymbolicLink(bundles.resolve(bundle.getFileName()), bundle);
+            }
+        }
+        new Publisher(ToolRunner.root(), Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
+    }
+
+    /** Returns a published cloud-init file. */
+    String userData(String name) throws IOException {
+        return Files.readString(site.resolve("cloud-init").resolve(name));
+    }
+
+    /** Creates the guest of an instance that has a role. */
+    Guest guest(String instanceId) throws IOException {
+        return guest(instanceId, "192.0.2.10");
+    }
+
+    Guest guest(String instanceId, String address) throws IOException {
+        return guest(metadata(instanceId, address), address);
+    }
+
+    Guest guest(MetadataServer metadata, String address) throws IOException {
+        return closedAfterwards(
+                new Guest(vpc, address, vpc.expose(mirror.url()), vpc.expose(aws.url()), vpc.expose(metadata.url())));
+    }
+
+    MetadataServer metadata(String instanceId, String address) {
+        return closedAfterwards(MetadataServer.of(instanceId, address)).withRole("ASIAROLLCALLTEST", "test", "token");
+    }
+}

@@ -1,0 +1,151 @@
+package io.github.rollcall.install.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.tests.Packed;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Installs a tool on a guest with the Debian package, the Ansible role or JBang. */
+@Order(1)
+class OtherMethodsBootTest extends WebScene {
+    private static final String INSTALL_NGINX = "apt-get update; apt-get install -y nginx";
+
+    /** Provides this machine's JDK, JBang and Maven repository in place of their downloads. */
+    private String withJbangFromHere(String recipe) throws Exception {
+        Path jbang = ToolRunner.jbangsOwnJars();
+        publish();
+        guest.bind(Path.of(System.getProperty("java.home")).toRealPath(), "/usr/lib/jvm/jdk")
+                .bind(jbang, "/opt/jbang")
+                .link("/usr/bin/java", "/usr/lib/jvm/jdk/bin/java")
+                .link("/usr/bin/javac", "/usr/lib/jvm/jdk/bin/javac")
+                .write(
+                        "/root/.m2/settings.xml",
+                        "<settings><mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>" + url
+                                + "/central</url></mirror></mirrors></settings>");
+        try (DirectoryStream<Path> configurations = Files.newDirectoryStream(Path.of("/etc"), "java-*")) {
+            configurations.forEach(configuration -> guest.bind(configuration, configuration.toString()));
+        }
+        Files.createSymbolicLink(site.resolve("central"), Servers.repository());
+        Files.writeString(
+                site.resolve("jbang.sh"),
+                "mkdir -p $HOME/.jbang/bin && cat > $HOME/.jbang/bin/jbang <<'END'\n%sEND\nchmod 755 $HOME/.jbang/bin/jbang\n"
+                        .formatted(Packed.jbang("java", "/opt/jbang")));
+        return userData(recipe).replace("https://sh.jbang.dev", url + "/jbang.sh");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void jbangInstallsTheToolFromTheCatalog() throws Exception {
+        guest.bootWith(withJbangFromHere("elb-presence-jbang.yaml"));
+
+        guest.sh("test -s " + EXCLUSION);
+        assertStoppingNginxDeregisters();
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aPastedScriptBecomesTheCommandOfACronJob() throws Exception {
+        moto.elb.registerInstancesWithLoadBalancer(
+                r -> r.loadBalancerName(balancer).instances(i -> i.instanceId(id)));
+        guest.write("/usr/local/bin/digest", "#!/bin/sh\ntouch /run/digest\n")
+                .bootWith(withJbangFromHere("clustercron-paste.yaml").replace("-s elb web", "-s elb " + balancer));
+
+        guest.sh("chmod 755 /usr/local/bin/digest; sed -i 's/^0 /* /' /etc/cron.d/digest");
+
+        guest.eventually(
+                "the job has run", () -> guest.run("test -e /run/digest").exit() == 0);
+    }
+
+    @Test
+    void debianPackageIsInstalledStartedUpgradedAndPurged() throws IOException {
+        guest.write("/etc/default/elb-presence-nginx", "ELB_NAME=" + balancer + "\n")
+                .write("/etc/systemd/system/nginx.service.d/restart.conf", "[Service]\nRestart=always\nRestartSec=5s\n")
+                .bind(Packed.bundles("elb-presence"), "/packages")
+                .boot();
+        String deb = "/packages/" + Packed.bundle("elb-presence", ".deb").getFileName();
+
+        guest.sh(INSTALL_NGINX + "; dpkg -i " + deb + "; systemctl enable --now " + UNIT);
+        awaitInService();
+        guest.sh("head -1 /usr/share/man/man1/elb-presence.1 /usr/share/bash-completion/completions/elb-presence");
+
+        String tool = mainPid(UNIT);
+        guest.sh("kill -KILL " + mainPid("nginx"));
+        guest.eventually("elb-presence has been restarted", () -> !mainPid(UNIT).matches("0|" + tool));
+        awaitInService();
+        guest.sh("/var/lib/dpkg/info/elb-presence.prerm upgrade 99");
+        assertThat(deregistrations())
+                .as("after a repaired crash and an upgrade")
+                .isZero();
+
+        guest.sh("dpkg --purge elb-presence");
+        assertThat(moto.members(balancer)).isEmpty();
+        assertThat(guest.run("dpkg -l | grep elb-presence; find / -xdev -name '*elb-presence*' ! -path '/packages/*'"
+                                + " ! -path '/var/log/*' ! -path '/run/*' ! -path '/etc/default/*'")
+                        .out())
+                .isEmpty();
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void ansibleInstallsTheBundleAndChangesNothingTwice() throws Exception {
+        String play = bootForAnsible("elb-presence");
+        // An interrupted play has left this file.
+        String command = "/opt/elb-presence-" + ToolRunner.version() + "/bin/elb-presence";
+        guest.sh("mkdir -p $(dirname " + command + "); echo half >" + command + "; " + INSTALL_NGINX);
+
+        guest.sh(play + "; test -s " + EXCLUSION);
+
+        assertStoppingNginxDeregisters();
+        assertThat(guest.sh("systemctl start " + UNIT + "; " + play)).contains("changed=0");
+
+        // With this delay, the unit would still be starting at the end of a play that does not wait.
+        guest.sh("mkdir /etc/systemd/system/elb-presence@.service.d; printf '[Service]\\nExecStartPre=/bin/sleep 12\\n'"
+                + " >/etc/systemd/system/elb-presence@.service.d/slow.conf");
+        assertThat(guest.sh(play + "," + moto.classic() + " --start-at-task 'Write the options' >&2;"
+                        + " systemctl is-active " + UNIT))
+                .as("an upgrade continues with the next host when this one is in service again")
+                .isEqualTo("active\n");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void ansibleReplacesTheRunningEtcdOfThePackage() throws Exception {
+        String play = bootForAnsible("etcd-aws-cluster");
+        guest.sh("apt-get update; apt-get install -y etcd-server; systemctl is-active etcd");
+
+        guest.sh(play + " -e rollcall_tool=etcd-aws-cluster -e rollcall_unit=etcd-in-group");
+
+        guest.eventually(
+                "etcd-aws-cluster has run",
+                () -> guest.run("journalctl -o cat -u etcd-in-group").out().contains("etcd-aws-cluster: "));
+    }
+
+    /** Boots the guest with Ansible, and returns the command that runs the example's play. */
+    private String bootForAnsible(String tool) throws Exception {
+        assumeTrue(Files.isDirectory(Servers.unpacked("ansible-core")), "no Ansible: run tests/servers ansible-core");
+        publish(tool);
+        guest.bind(Servers.unpacked("ansible-core").resolve("usr"), "/ansible")
+                .bind(Servers.unpacked("python3-packaging").resolve("usr"), "/packaging")
+                .bind(ToolRunner.root().resolve("examples/ansible"), "/role")
+                .boot();
+        return String.join(
+                " ",
+                List.of(
+                        "export LC_ALL=C.UTF-8 ANSIBLE_NOCOLOR=1",
+                        "PYTHONPATH=/ansible/lib/python3/dist-packages:/packaging/lib/python3/dist-packages;",
+                        "python3 /ansible/bin/ansible-playbook -c local -i localhost, /role/site.yml",
+                        "-e ansible_python_interpreter=/usr/bin/python3 -e rollcall_url=" + url,
+                        "-e rollcall_version=" + ToolRunner.version() + " -e rollcall_options=ELB_NAME=" + balancer));
+    }
+}

@@ -1,0 +1,146 @@
+package io.github.rollcall.install.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.tests.Packed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Injects faults into an instance that was booted with the recipe for a web server. */
+@Tag(Tier.LONG)
+class WebFaultsTest extends WebScene {
+    /** Replaces a library that nginx and the JVM have loaded, as an upgrade of its package does. */
+    private static final String UPDATE_LIBRARY =
+            "library=$(readlink -f /lib/*/libc.so.6); cp -p $library $library.new; mv $library.new $library";
+
+    private void bootTheRecipe() throws Exception {
+        publish("elb-presence");
+        guest.bootWith(userData("elb-presence.yaml"));
+        awaitInService();
+    }
+
+    private void restartNginxAfter(String delay) {
+        guest.sh("mkdir -p /etc/systemd/system/nginx.service.d; printf '[Service]\\nRestart=on-failure\\nRestartSec="
+                + delay + "\\n' >/etc/systemd/system/nginx.service.d/restart.conf; systemctl daemon-reload");
+    }
+
+    private void awaitRestartOfTheTool(String earlierPid) {
+        guest.eventually("elb-presence has been restarted", () -> !mainPid(UNIT).matches("0|" + earlierPid));
+        awaitInService();
+    }
+
+    @Test
+    void aLibraryUpdateRestartsNeitherTheToolNorNginx() throws Exception {
+        bootTheRecipe();
+        guest.sh("sh /run/rollcall.sh --package needrestart; " + UPDATE_LIBRARY);
+        String processes = mainPid(UNIT) + " " + mainPid("nginx");
+
+        String report = guest.sh("needrestart -r a -l 2>&1");
+
+        assertThat(report).containsPattern("(?s)deferred.*elb-presence@nginx").containsPattern("(?s)deferred.* nginx");
+        assertThat(mainPid(UNIT) + " " + mainPid("nginx")).isEqualTo(processes);
+        assertThat(deregistrations()).isZero();
+
+        guest.sh("rm " + EXCLUSION + "; needrestart -r a -l");
+        guest.eventually("the update takes the instance out without the exclusion", () -> deregistrations() > 0);
+    }
+
+    @Test
+    void theInstanceStaysRegisteredOnlyWhileSystemdRepairsACrash() throws Exception {
+        bootTheRecipe();
+        for (String delay : new String[] {"100ms", "5s", "20s"}) {
+            restartNginxAfter(delay);
+            String tool = mainPid(UNIT);
+
+            guest.sh("kill -KILL " + mainPid("nginx"));
+
+            awaitRestartOfTheTool(tool);
+            assertThat(deregistrations()).as(() -> delay + guest.logs()).isZero();
+        }
+
+        guest.sh("systemctl restart nginx");
+        assertThat(deregistrations()).as("an orderly restart").isOne();
+        awaitInService();
+
+        restartNginxAfter("55s");
+        guest.sh("kill -KILL " + mainPid("nginx"));
+        guest.eventually("nginx waits for its restart", () -> guest.sh("systemctl show -p SubState nginx")
+                .contains("auto-restart"));
+        guest.sh("systemctl stop nginx");
+        guest.eventually("a stop during the delay deregisters", () -> moto.members(balancer)
+                .isEmpty());
+
+        guest.sh("systemctl start nginx " + UNIT);
+        awaitInService();
+        restartNginxAfter("1h");
+        guest.sh("kill -KILL " + mainPid("nginx"));
+        guest.eventually(
+                "a long delay deregisters", () -> moto.members(balancer).isEmpty());
+    }
+
+    @Test
+    void stoppingNginxAfterTheToolWasKilledDeregisters() throws Exception {
+        bootTheRecipe();
+        String tool = mainPid(UNIT);
+        guest.sh("kill -KILL " + tool);
+        awaitRestartOfTheTool(tool);
+        assertThat(deregistrations()).as("the kill alone").isZero();
+
+        guest.sh("kill -KILL " + mainPid(UNIT) + "; sleep 1; systemctl stop nginx");
+
+        assertThat(moto.members(balancer)).as(guest::logs).isEmpty();
+
+        guest.sh("systemctl start nginx " + UNIT);
+        awaitInService();
+        // This stop arrives while the new JVM is starting.
+        guest.sh("kill -KILL " + mainPid(UNIT) + "; until systemctl show -p SubState " + UNIT
+                + " | grep -Eq '=(start|running)$'; do sleep 0.1; done; systemctl stop nginx");
+
+        assertThat(moto.members(balancer)).as(guest::logs).isEmpty();
+    }
+
+    @Test
+    void aServerCanUsePort80AndIsDeregisteredAfterAKill() throws Exception {
+        publish("elb-presence");
+        guest.write(
+                        "/etc/default/server-with-presence",
+                        "ELB_NAME=" + balancer + "\nSERVER=/usr/bin/python3 -m http.server --directory /srv 80\n")
+                .boot();
+        guest.sh("curl -fsSO " + url + "/install.sh; sh install.sh elb-presence --start server-with-presence");
+        guest.awaitActive("server-with-presence");
+        guest.eventually(
+                "the server responds", () -> guest.run("curl -f localhost").exit() == 0);
+        assertThat(moto.members(balancer)).containsExactly(id);
+
+        guest.sh("kill -KILL " + mainPid("server-with-presence") + "; sleep 1; systemctl stop server-with-presence");
+
+        assertThat(moto.members(balancer)).as(guest::logs).isEmpty();
+    }
+
+    @Test
+    void aReplacedFileIsRefusedAndTheNextBootTriesAgain() throws Exception {
+        publish("elb-presence");
+        String userData = userData("elb-presence.yaml");
+        Path installer = site.resolve("sha256/" + userData.replaceFirst("(?s).*digest=(\\w+).*", "$1"));
+        Path bundle = site.resolve("sha256/"
+                + Files.readString(Packed.bundle("elb-presence", ".tar.gz.sha256"))
+                        .substring(0, 64));
+        guest.env("ROLLCALL_RETRY_SECONDS", "0").userData(userData);
+
+        Files.writeString(installer, "touch /replaced\n");
+        assertThat(guest.boot().cloudInitStatus()).isEqualTo("error");
+        guest.sh("test ! -e /replaced; grep 'did NOT match' /var/log/cloud-init-output.log");
+
+        publish();
+        Files.writeString(bundle, "another bundle");
+        assertThat(guest.powerOff().boot().cloudInitStatus()).isEqualTo("error");
+        guest.sh("test ! -e /usr/local/bin/elb-presence; grep 'expected digest' /var/log/cloud-init-output.log");
+
+        publish();
+        assertThat(guest.powerOff().boot().cloudInitStatus()).as(guest::logs).isEqualTo("done");
+        assertStoppingNginxDeregisters();
+    }
+}
