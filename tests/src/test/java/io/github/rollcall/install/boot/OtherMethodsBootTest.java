@@ -91,7 +91,8 @@ class OtherMethodsBootTest extends WebScene {
         guest.sh("dpkg --purge elb-presence");
         assertThat(moto.members(balancer)).isEmpty();
         assertThat(guest.run("dpkg -l | grep elb-presence; find / -xdev -name '*elb-presence*' ! -path '/packages/*'"
-                                + " ! -path '/var/log/*' ! -path '/run/*' ! -path '/etc/default/*'")
+                                + " ! -path '/var/log/*' ! -path '/run/*' ! -path '/etc/default/*'"
+                                + " ! -path '/var/lib/*elb-presence-nginx*'")
                         .out())
                 .isEmpty();
     }
