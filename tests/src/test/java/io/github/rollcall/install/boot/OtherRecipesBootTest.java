@@ -11,8 +11,9 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.s3.S3Client;
 
-/** Boots the recipes of the tools that use etcd. */
+/** Boots the recipes of the tools other than elb-presence. */
 @Tag(Tier.LONG)
 class OtherRecipesBootTest extends BootScene {
     /** Starts the etcd that guests know as etcd.example.com. */
@@ -127,6 +128,24 @@ class OtherRecipesBootTest extends BootScene {
         guest.sh(
                 "chmod 755 /usr/local/bin/digest; sed -i 's/^0 /* /; s/--slot 1h --grace 2m/--slot 1m/' /etc/cron.d/digest");
 
+        guest.eventually(
+                "the job has run", () -> guest.run("test -e /run/digest").exit() == 0);
+    }
+
+    @Test
+    void aTimerRunsTheJobWithoutCron() throws Exception {
+        publish("clustercron");
+        String bucket = Moto.name("jobs");
+        moto.client(S3Client.builder()).createBucket(r -> r.bucket(bucket));
+
+        Guest guest = guest(instanceInGroup())
+                .write("/usr/local/bin/digest", "#!/bin/sh\ntouch /run/digest\n")
+                .bootWith(userData("clustercron-timer.yaml").replace("BUCKET/PREFIX", bucket + "/jobs"));
+
+        guest.sh("! command -v cron || exit 1; systemctl is-active clustercron@digest.timer;"
+                + " chmod 755 /usr/local/bin/digest; sed -i 's/1h --grace 2m/1m/' /etc/default/clustercron-digest;"
+                + " sed -i 's/^OnCalendar=.*/OnCalendar=minutely/' /etc/systemd/system/clustercron@.timer;"
+                + " systemctl daemon-reload; systemctl restart clustercron@digest.timer");
         guest.eventually(
                 "the job has run", () -> guest.run("test -e /run/digest").exit() == 0);
     }
