@@ -150,15 +150,28 @@ class ElbPresenceCheckTest {
                 .containsExactly(
                         "elb/wbe",
                         "tg/api VPC",
-                        "tg/api zone",
+                        "tg/api zone", "tg/api drain",
                         "tg/idle listener",
-                        "tg/idle VPC",
+                        "tg/idle VPC", "tg/idle drain",
                         "hook/drain",
                         "hook/gone",
                         "command");
         assertThat(report.row("elb/wbe register").result()).isEqualTo("not checked");
         assertThat(report.row("tg/api drain").detail()).contains("does not fit into --drain-timeout 20s");
-        assertThat(report.row("tg/idle drain").detail()).contains("does not fit into a Spot notice");
+        assertThat(report.row("tg/idle drain").detail()).contains("or into a Spot notice");
+    }
+
+    @Test
+    void aDrainThatMayStillFitIsOnlyAWarning() {
+        api.deregistrationDelay(Duration.ofSeconds(100));
+        web.deregistrationDelay(Duration.ofMinutes(5));
+
+        CheckReport report = CheckReport.of(check("--elb", "web", "--target-group", "api", "--drain-timeout", "110s")
+                .args("--leave-on", "spot", "--linger", "30s")
+                .run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("elb/web drain", "tg/api drain");
     }
 
     @Test

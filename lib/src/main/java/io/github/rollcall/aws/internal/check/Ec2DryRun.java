@@ -37,6 +37,10 @@ public final class Ec2DryRun {
         Permission permission = Permission.of("ec2:" + operation);
         try {
             HttpReply reply = send(ClientDetails.of(aws), region, operation);
+            // An emulator may ignore DryRun and return the result, which shows the permission too.
+            if (reply.status() == 200 && reply.text().contains("<" + operation + "Response")) {
+                return permission.allowed();
+            }
             Matcher error = CODE.matcher(reply.text());
             String code = error.find() ? error.group(1) : "HTTP " + reply.status();
             return switch (code) {

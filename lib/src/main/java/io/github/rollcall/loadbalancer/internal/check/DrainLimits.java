@@ -2,6 +2,7 @@ package io.github.rollcall.loadbalancer.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,25 +20,23 @@ public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpo
     /** Compares a load balancer's deregistration delay with these limits. */
     public Finding compare(Duration delay) {
         String subject = "the deregistration delay of " + Durations.format(delay);
-        if (leavesOnSpot && delay.plus(linger).compareTo(SPOT_NOTICE) >= 0) {
-            return Finding.warning(
-                    subject + (linger.isZero() ? "" : " plus --linger") + " does not fit into a Spot notice of 2m"
-                            + (exceedsTimeout(delay) ? ", or into --drain-timeout" : ""),
-                    "reduce the deregistration delay" + (linger.isZero() ? "" : " or --linger"));
+        boolean missesSpot = leavesOnSpot && delay.plus(linger).compareTo(SPOT_NOTICE) >= 0;
+        if (!timeout.isZero() && delay.compareTo(timeout) >= 0) {
+            String detail = subject + " does not fit into --drain-timeout " + Durations.format(timeout)
+                    + (missesSpot ? " or into a Spot notice of 2m" : "");
+            String remedy = "reduce the deregistration delay" + (missesSpot ? "" : ", or increase --drain-timeout");
+            return delay.equals(timeout)
+                    ? Finding.warning(detail, remedy)
+                    : Finding.failed(ExitCode.CONFIG, detail, remedy);
         }
-        if (exceedsTimeout(delay)) {
+        if (missesSpot) {
             return Finding.warning(
-                    subject + " does not fit into --drain-timeout " + Durations.format(timeout)
-                            + ", so the wait for the drain can time out",
-                    "reduce the deregistration delay, or increase --drain-timeout");
+                    subject + (linger.isZero() ? "" : " plus --linger") + " does not fit into a Spot notice of 2m",
+                    "reduce the deregistration delay" + (linger.isZero() ? "" : " or --linger"));
         }
         if (timeout.isZero()) {
             return Finding.ok(subject + (leavesOnSpot ? " fits into a Spot notice" : " is not limited by an option"));
         }
         return Finding.ok(subject + " fits into --drain-timeout" + (leavesOnSpot ? " and a Spot notice" : ""));
-    }
-
-    private boolean exceedsTimeout(Duration delay) {
-        return !timeout.isZero() && delay.compareTo(timeout) >= 0;
     }
 }

@@ -56,6 +56,11 @@ final class ProbedClassic implements ProbedTarget {
     }
 
     @Override
+    public boolean drainsInFull() {
+        return false;
+    }
+
+    @Override
     public Permission health() {
         return HEALTH;
     }

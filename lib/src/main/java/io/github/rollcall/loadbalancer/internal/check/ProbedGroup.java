@@ -52,6 +52,11 @@ record ProbedGroup(ElasticLoadBalancingV2Client sdk, TargetGroup group, LoadBala
     }
 
     @Override
+    public boolean drainsInFull() {
+        return true;
+    }
+
+    @Override
     public Permission health() {
         return Permission.of(SERVICE + "DescribeTargetHealth");
     }

@@ -22,6 +22,9 @@ interface ProbedTarget {
     /** Returns true if the members are IP addresses, which may be outside the VPC. */
     boolean hasAddresses();
 
+    /** Returns true if a drain always lasts for the whole deregistration delay. */
+    boolean drainsInFull();
+
     /** Returns the permission to read the health of members. */
     Permission health();
 
