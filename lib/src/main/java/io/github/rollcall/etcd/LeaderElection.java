@@ -90,7 +90,7 @@ public final class LeaderElection {
             }
             if (!leads && isLeaseValid()) {
                 leads = true;
-                log.info("leads", "who", who);
+                log.info("elected as the leader", "who", who);
             } else if (leads && !isLeaseValid()) {
                 leads = false;
                 log.warn("lost leadership");
@@ -205,7 +205,7 @@ public final class LeaderElection {
                 lease.revoke();
                 lease = null;
             } catch (RollcallException f) {
-                log.debug("not revoked: " + f.getMessage());
+                log.debug("could not revoke the lease: " + f.getMessage());
             }
         }
     }

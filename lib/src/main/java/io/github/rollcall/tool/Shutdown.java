@@ -71,7 +71,7 @@ public final class Shutdown {
                 // The JDK has nothing else for this, and every JDK exports it.
                 Signal.handle(new Signal(name), signal -> action.accept(name));
             } catch (IllegalArgumentException keptByTheJvm) {
-                Log.of("signals").debug("cannot be handled", "signal", name);
+                Log.of("signals").debug("the JVM reserves this signal", "signal", name);
             }
         }
     }

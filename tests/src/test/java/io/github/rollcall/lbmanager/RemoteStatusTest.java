@@ -56,7 +56,7 @@ class RemoteStatusTest extends LbManagerFixture {
 
     @Test
     void aStandbySaysThatItKnowsOnlyTheKeys() {
-        manager("--ha").says("leader: leads");
+        manager("--ha").says("leader: elected as the leader");
         manager("--ha", "--http", http);
 
         await().untilAsserted(

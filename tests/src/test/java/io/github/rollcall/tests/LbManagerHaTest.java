@@ -25,11 +25,11 @@ class LbManagerHaTest extends LbManagerScene {
 
     /** A process that leads, to be killed or paused. */
     private Run leader() {
-        return managerProcess(HA).says("leader: leads");
+        return managerProcess(HA).says("leader: elected as the leader");
     }
 
     private static boolean leads(ToolRun run) {
-        return run.isAlive() && run.count("leader: leads who=") > run.count("lost leadership");
+        return run.isAlive() && run.count("leader: elected as the leader who=") > run.count("lost leadership");
     }
 
     @Test
@@ -65,7 +65,7 @@ class LbManagerHaTest extends LbManagerScene {
 
         first.signal("STOP");
         put("single", ids[1]);
-        second.says("leader: leads");
+        second.says("leader: elected as the leader");
         awaitMembers(ids[1]);
         put("single", ids[2]);
         awaitMembers(ids[2]);
@@ -93,7 +93,7 @@ class LbManagerHaTest extends LbManagerScene {
         put("single", ids[1]);
         await().until(() -> registrations() == 2);
         first.signal("STOP");
-        second.says("leader: leads");
+        second.says("leader: elected as the leader");
         awaitMembers(ids[1]);
         awaitCalls(1, this::deregistrations);
 
@@ -117,7 +117,7 @@ class LbManagerHaTest extends LbManagerScene {
         awaitMembers(ids);
 
         end(leader);
-        standBy.says("leader: leads");
+        standBy.says("leader: elected as the leader");
         delete(elb(web, "multiple", ids[0]));
 
         awaitMembers(ids[1]);
@@ -134,7 +134,7 @@ class LbManagerHaTest extends LbManagerScene {
                             .args("--endpoint-url", cutOff.url().toString())
                             .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                             .start())
-                    .says("leader: leads");
+                    .says("leader: elected as the leader");
             manager("--ha", "--ttl", "2s");
 
             put("multiple", id);
@@ -156,7 +156,7 @@ class LbManagerHaTest extends LbManagerScene {
 
         List<Instant> times = only.err()
                 .lines()
-                .filter(line -> line.contains("\"event\":\"leads\"") || line.contains("this replica cannot read AWS"))
+                .filter(line -> line.contains("\"event\":\"elected as the leader\"") || line.contains("this replica cannot read AWS"))
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .map(line -> Instant.parse(line.get("time").getAsString()))
                 .toList();
@@ -174,7 +174,7 @@ class LbManagerHaTest extends LbManagerScene {
         awaitMembers(ids[0], ids[1]);
         InProcess.Run second = manager(owned);
         delete("/rollcall/lbmanager/lbManager/leader");
-        second.says("leader: leads");
+        second.says("leader: elected as the leader");
         first.says("lost leadership");
         delete(elb(web, "multiple", ids[1]));
         awaitMembers(ids[0]);
@@ -185,7 +185,7 @@ class LbManagerHaTest extends LbManagerScene {
         etcd.startAgain();
         put("multiple", ids[0]);
         end(second);
-        first.says("leader: leads", 2);
+        first.says("leader: elected as the leader", 2);
         put("multiple", ids[2]);
 
         awaitMembers(ids);
@@ -211,7 +211,7 @@ class LbManagerHaTest extends LbManagerScene {
             int readings = aws.calls("DescribeLoadBalancers");
 
             end(leader);
-            standBy.says("leader: leads");
+            standBy.says("leader: elected as the leader");
             // A watch that goes on after what it has lost, as this proxy's does, is none of etcd's.
             await().until(() -> aws.calls("DescribeLoadBalancers") > readings);
             put("multiple", ids[1], ids[2]);
@@ -227,7 +227,7 @@ class LbManagerHaTest extends LbManagerScene {
     void aCopyThatStandsBySaysWhoLeadsAndSinceWhen() throws Exception {
         int leads = Servers.freePort();
         int standsBy = Servers.freePort();
-        manager("--ha", "--http", "127.0.0.1:" + leads).says("leader: leads");
+        manager("--ha", "--http", "127.0.0.1:" + leads).says("leader: elected as the leader");
         manager("--ha", "--http", "127.0.0.1:" + standsBy);
 
         String since = " pid \\d+ since \\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ";
@@ -260,7 +260,7 @@ class LbManagerHaTest extends LbManagerScene {
     @Test
     void whatWasLetGoUnderAnotherLeaderIsNotTouchedByTheNext() {
         String[] ids = instances(2);
-        InProcess.Run first = manager("--ha").says("leader: leads");
+        InProcess.Run first = manager("--ha").says("leader: elected as the leader");
         InProcess.Run second = manager("--ha");
         put("multiple", ids[0]);
         awaitMembers(ids[0]);
@@ -270,7 +270,7 @@ class LbManagerHaTest extends LbManagerScene {
         String other = moto.classic();
 
         end(first);
-        second.says("leader: leads");
+        second.says("leader: elected as the leader");
         etcd.put(elb(other, "multiple", ids[0]), "");
 
         awaitMembersOf(other, ids[0]);
