@@ -44,6 +44,17 @@ final class Commands {
         return job.checked();
     }
 
+    /** Shows a command and runs it. The command is meant to fail with this exit code. */
+    void runFailing(Node node, String command, int expected) {
+        page.command(node, command);
+        int exit = new Job(node, command, page::output).exit();
+        page.exit(exit);
+        if (exit != expected) {
+            throw new RollcallException(
+                    ExitCode.TEMPORARY, "'" + command + "' exited with " + exit + " instead of " + expected);
+        }
+    }
+
     /** Runs a command on several nodes at the same time, and shows one after the other. */
     void together(List<Node> nodes, String command) {
         List<Job> started = nodes.stream().map(node -> quietly(node, command)).toList();

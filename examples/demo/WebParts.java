@@ -1,4 +1,5 @@
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.tool.ExitCode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -26,6 +27,8 @@ final class WebParts {
         List<Node> nodes = fleet.nodes();
         Node first = nodes.get(0);
         String tool = jbang + " elb-presence --elb web --target-group api";
+        page.text("`--check` tests a command line without changing anything. Here it finds a mistyped name:");
+        commands.runFailing(first, jbang + " elb-presence --target-group apl --register-only --check", ExitCode.CONFIG);
         page.text("The tool registers the node, waits until its health checks pass, and keeps running:");
         presence = commands.start(first, tool + " --drain-timeout 5s --leave-on spot,scale-in", "elb-presence: ready");
         page.table(fleet.table());

@@ -58,9 +58,10 @@ class Ipv6OnlyHostTest {
                 try (exchange) {
                     exchange.sendResponseHeaders(200, 0);
                     exchange.getResponseBody()
-                            .write(("<DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancerDescriptions/>"
-                                            + "</DescribeLoadBalancersResult></DescribeLoadBalancersResponse>")
-                                    .getBytes(StandardCharsets.UTF_8));
+                            .write(
+                                    ("<DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancerDescriptions/>"
+                                                    + "</DescribeLoadBalancersResult></DescribeLoadBalancersResponse>")
+                                            .getBytes(StandardCharsets.UTF_8));
                 }
             });
             server.start();
@@ -68,8 +69,10 @@ class Ipv6OnlyHostTest {
             System.out.println("metadata " + new InstanceMetadataClient(Map.of()).endpoint());
             System.out.println("without AAAA " + needsDualStack("ElasticLoadBalancingV2", "AWS_REGION", "us-east-1"));
             System.out.println("with AAAA " + needsDualStack("AutoScaling", "AWS_REGION", "us-east-1"));
-            System.out.println("turned off " + needsDualStack("ElasticLoadBalancing", "AWS_USE_DUALSTACK_ENDPOINT", "false"));
-            System.out.println("with a proxy " + needsDualStack("ElasticLoadBalancing", "HTTPS_PROXY", "http://aws.test"));
+            System.out.println(
+                    "turned off " + needsDualStack("ElasticLoadBalancing", "AWS_USE_DUALSTACK_ENDPOINT", "false"));
+            System.out.println(
+                    "with a proxy " + needsDualStack("ElasticLoadBalancing", "HTTPS_PROXY", "http://aws.test"));
             return ExitCode.OK;
         }
 
@@ -81,13 +84,26 @@ class Ipv6OnlyHostTest {
 
     private ToolRunner inNamespace(String... command) throws IOException {
         Path hosts = Files.writeString(folder.resolve("hosts"), HOSTS);
-        return ToolRunner.command("unshare", "--user", "--map-root-user", "--net", "--mount", "sh", "-c", SET_UP, hosts.toString())
+        return ToolRunner.command(
+                        "unshare",
+                        "--user",
+                        "--map-root-user",
+                        "--net",
+                        "--mount",
+                        "sh",
+                        "-c",
+                        SET_UP,
+                        hosts.toString())
                 .env("PATH", System.getenv("PATH") + ":/usr/sbin:/sbin")
                 .args(command);
     }
 
     private ToolRunner.Run host(String property) throws IOException {
-        return inNamespace(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", property)
+        return inNamespace(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        property)
                 .args("-cp", System.getProperty("java.class.path"), Host.class.getName())
                 .args("--endpoint-url", "http://aws.test:8000", "--aws-retries", "0", "--aws-timeout", "60s")
                 .run();
@@ -102,7 +118,11 @@ class Ipv6OnlyHostTest {
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.out().lines())
                 .containsExactly(
-                        "metadata http://[fd00:ec2::254]", "without AAAA true", "with AAAA false", "turned off false", "with a proxy false");
+                        "metadata http://[fd00:ec2::254]",
+                        "without AAAA true",
+                        "with AAAA false",
+                        "turned off false",
+                        "with a proxy false");
         assertThat(host("-Djava.net.preferIPv6Addresses=false").exit())
                 .as("with Java's default, which a user may select")
                 .isEqualTo(ExitCode.UNAVAILABLE);

@@ -150,9 +150,11 @@ class ElbPresenceCheckTest {
                 .containsExactly(
                         "elb/wbe",
                         "tg/api VPC",
-                        "tg/api zone", "tg/api drain",
+                        "tg/api zone",
+                        "tg/api drain",
                         "tg/idle listener",
-                        "tg/idle VPC", "tg/idle drain",
+                        "tg/idle VPC",
+                        "tg/idle drain",
                         "hook/drain",
                         "hook/gone",
                         "command");
@@ -171,7 +173,9 @@ class ElbPresenceCheckTest {
                 .run());
 
         assertThat(report.exit()).isZero();
-        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("elb/web drain", "tg/api drain");
+        assertThat(report.with("warning"))
+                .extracting(CheckReport.Row::check)
+                .containsExactly("elb/web drain", "tg/api drain");
     }
 
     @Test

@@ -93,7 +93,9 @@ class DemoTest {
         awaitPart(3);
         assertThat(aws.members("web")).isEqualTo(members);
         assertThat(aws.targets("api")).hasSize(3);
-        assertThat(shown("elb-presence: ")).contains("ready present=\"elb/web, tg/api\"");
+        assertThat(shown("elb-presence: "))
+                .contains("ready present=\"elb/web, tg/api\"")
+                .containsPattern("tg/apl +failed +not found");
 
         awaitPart(4);
         assertThat(aws.members("web")).hasSize(2);

@@ -156,7 +156,8 @@ class LbManagerHaTest extends LbManagerScene {
 
         List<Instant> times = only.err()
                 .lines()
-                .filter(line -> line.contains("\"event\":\"elected as the leader\"") || line.contains("this replica cannot read AWS"))
+                .filter(line -> line.contains("\"event\":\"elected as the leader\"")
+                        || line.contains("this replica cannot read AWS"))
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .map(line -> Instant.parse(line.get("time").getAsString()))
                 .toList();

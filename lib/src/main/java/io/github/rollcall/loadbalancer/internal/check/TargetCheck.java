@@ -136,7 +136,8 @@ public final class TargetCheck {
         addOptional("drain", found -> found.attributes()
                 .call(found.client()::drainTime)
                 .map(limits::compare)
-.map(finding -> found.drainsInFull() ? finding : finding.orWarning("a stop fails if connections stay open"))
+                .map(finding ->
+                        found.drainsInFull() ? finding : finding.orWarning("a stop fails if connections stay open"))
                 .orElseGet(() -> Finding.notChecked("AWS reports no deregistration delay")));
         return this;
     }

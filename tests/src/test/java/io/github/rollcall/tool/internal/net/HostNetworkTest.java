@@ -7,7 +7,8 @@ import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
 
 class HostNetworkTest {
-    private static final String HEADER = "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT\n";
+    private static final String HEADER =
+            "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT\n";
     private static final String LINK_LOCAL = "fe800000000000000000000000000001 02 40 20 80 eth0\n";
     private static final String GLOBAL = "20010db8000000000000000000000001 02 80 00 80 eth0\n";
 
@@ -16,7 +17,8 @@ class HostNetworkTest {
     }
 
     private static String route(byte[] destination, byte[] mask, int flags) {
-        return "eth0\t%08X\t00000000\t%04X\t0\t0\t0\t%08X\t0\t0\t0\n".formatted(number(destination), flags, number(mask));
+        return "eth0\t%08X\t00000000\t%04X\t0\t0\t0\t%08X\t0\t0\t0\n"
+                .formatted(number(destination), flags, number(mask));
     }
 
     private static int number(byte[] address) {
@@ -25,7 +27,9 @@ class HostNetworkTest {
 
     @Test
     void aHostWithAnIpv4DefaultRouteOrWithoutIpv6IsLeftAlone() {
-        assertThat(HostNetwork.parse(HEADER + route(new byte[4], new byte[4], 3), GLOBAL).isIpv6Only()).isFalse();
+        assertThat(HostNetwork.parse(HEADER + route(new byte[4], new byte[4], 3), GLOBAL)
+                        .isIpv6Only())
+                .isFalse();
         assertThat(HostNetwork.parse(HEADER, LINK_LOCAL).isIpv6Only()).isFalse();
         assertThat(HostNetwork.parse("a b c d e f g h", GLOBAL).isIpv6Only()).isFalse();
         assertThat(HostNetwork.parse("", "").mayReach(address(192, 0, 2, 1))).isTrue();
