@@ -253,7 +253,7 @@ final class ContainerWatcher {
         if (problem != null) {
             return problem.getMessage();
         }
-        return lastSeen == null ? "containers not listed yet" : null;
+        return lastSeen == null ? "Docker has not listed its containers yet" : null;
     }
 
     /** Returns the number of events that Docker has reported. */

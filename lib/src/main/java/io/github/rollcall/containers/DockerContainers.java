@@ -133,8 +133,7 @@ public final class DockerContainers {
                 return address;
             }
         }
-        throw new RollcallException(
-                ExitCode.CONFIG, "Docker's default bridge has no IPv4 address: give one with --host-ip");
+        throw new RollcallException(ExitCode.CONFIG, "Docker's default bridge has no IPv4 address; specify --host-ip");
     }
 
     /** Returns the first address of an IPv4 subnet, which Docker uses as the gateway by default, or an empty string. */

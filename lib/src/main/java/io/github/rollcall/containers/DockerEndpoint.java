@@ -67,8 +67,8 @@ record DockerEndpoint(URI uri, Path certificates) {
                 .isEmpty()) {
             throw new RollcallException(
                     ExitCode.CONFIG,
-                    "there is no Docker context '" + context + "' in " + folder + ": see docker context ls, or give the"
-                            + " address with --docker-host");
+                    "there is no Docker context '" + context + "' in " + folder
+                            + "; see docker context ls, or specify --docker-host");
         }
         Path own = DockerContextMetaFile.resolveContextTLSFile(folder, context)
                 .map(File::toPath)

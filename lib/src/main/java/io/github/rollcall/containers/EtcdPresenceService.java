@@ -187,8 +187,7 @@ public final class EtcdPresenceService implements Monitored {
             String need = discovery.announcePath().isPresent()
                     ? "--announce needs the instance id, or --instance-id"
                     : "--dns needs the host's address, or --host-ip";
-            throw new RollcallException(
-                    e.exit(), need + ": " + String.valueOf(e.getMessage()).split(";", 2)[0], e);
+            throw new RollcallException(e.exit(), need + ": " + e.problem(), e);
         }
     }
 

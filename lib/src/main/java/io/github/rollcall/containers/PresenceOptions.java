@@ -79,7 +79,8 @@ public final class PresenceOptions extends OptionGroup {
 
     /** @throws RollcallException usage, with a sentence that names the option, when one cannot be used */
     void check() {
-        check(all == names.isEmpty(), "which containers? Give --container NAME, or --all");
+        check(all || !names.isEmpty(), "no containers are selected: specify --container NAME or --all");
+        check(!all || names.isEmpty(), "--container and --all cannot be used together");
         check(all || labels.isEmpty(), "--label requires --all");
         // As Docker has it; a name is part of keys.
         names.forEach(name -> check(

@@ -145,7 +145,7 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
                 .isEqualTo(entry(root + "/" + web + "/80/port").lease());
 
         delete(key);
-        run.says("restoring them");
+        run.says("restoring the deleted keys");
         awaitAnnounced(key);
 
         etcd().put(path + "/" + SINGLE + "/i-2:80", "");

@@ -234,7 +234,7 @@ class EtcdPresenceTest extends EtcdPresenceScene {
         try (EtcdConnection other = etcd().connect()) {
             other.deleteAll(root + "/");
         }
-        run.says("restoring them");
+        run.says("restoring the deleted keys");
         awaitKeys(keys(web, "80"));
         run.signal("KILL").exit();
 

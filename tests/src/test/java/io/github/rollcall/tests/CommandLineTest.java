@@ -40,7 +40,7 @@ class CommandLineTest {
             elb-presence --elb a web                            | 'web' is not an option; a command to run goes after --
             elb-presence --elb a --status -- true               | run no command
             etcd-presence                                       | --container NAME
-            etcd-presence --all --container a                   | which containers? Give --container NAME, or --all
+            etcd-presence --all --container a                   | --container and --all cannot be used together
             etcd-presence --label a                             | --all
             etcd-presence --container a/b                       | --container is 'a/b': expected a container's name
             etcd-presence --container a,,b                      | --container is '': expected a container's name

@@ -62,7 +62,7 @@ class HelpTest {
         InProcess.Run run = InProcess.script("EtcdPresence").run();
 
         assertThat(run.exit()).isEqualTo(64);
-        assertThat(run.err()).contains("which containers? Give --container NAME, or --all");
+        assertThat(run.err()).contains("specify --container NAME or --all");
     }
 
     @Command(

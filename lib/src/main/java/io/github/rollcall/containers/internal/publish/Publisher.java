@@ -143,7 +143,7 @@ public final class Publisher {
                 .removeIf(
                         key -> announcementOf(key).filter(this::isSwitchedAway).isEmpty());
         if (switched.size() < deleted.size()) {
-            Log.of(subject).info("restoring them");
+            Log.of(subject).info("restoring the deleted keys");
         }
         synchronized (this) {
             switched.forEach((key, value) -> {
