@@ -2,6 +2,12 @@
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
 //DEPS io.github.rollcall:rollcall:0.4.0
+//DEPS software.amazon.awssdk:autoscaling
+//DEPS software.amazon.awssdk:elasticloadbalancing
+//DEPS software.amazon.awssdk:elasticloadbalancingv2
+//DEPS software.amazon.awssdk:route53
+//DEPS software.amazon.awssdk:sts
+//DEPS software.amazon.awssdk:url-connection-client
 //DEPS io.etcd:jetcd-core
 //DEPS com.github.docker-java:docker-java-core
 //DEPS com.github.docker-java:docker-java-transport-zerodep
@@ -11,11 +17,11 @@
 
 import io.github.rollcall.containers.DiscoveryOptions;
 import io.github.rollcall.containers.DockerContainers;
+import io.github.rollcall.containers.DrainOptions;
 import io.github.rollcall.containers.EtcdPresenceService;
 import io.github.rollcall.containers.PresenceOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
@@ -58,7 +64,7 @@ class EtcdPresence extends Tool {
     private DiscoveryOptions discovery;
 
     @Mixin
-    private LeaveOptions leave;
+    private DrainOptions drain;
 
     @Mixin
     private IdentityOptions identity;
@@ -81,8 +87,8 @@ class EtcdPresence extends Tool {
                         etcd.connect(Duration.ofSeconds(5)),
                         presence,
                         discovery,
-                        identity::instance,
-                        leave.lifecycle(),
+                        identity,
+                        drain,
                         monitoring.monitoring(),
                         stopOnSignals())
                 .run();

@@ -45,6 +45,7 @@ final class ContainerWatcher {
     private final DockerContainers docker;
     private final PresenceOptions options;
     private final Predicate<ListedContainer> needsDetails;
+    private final Consumer<Collection<RunningContainer>> afterListing;
     private final Inspector inspector;
     private final Shutdown shutdown;
     private final OutageLog outage = new OutageLog(Log.of("docker"));
@@ -75,15 +76,21 @@ final class ContainerWatcher {
     private volatile EventStream stream;
     private volatile Instant lastSeen;
 
-    /** Creates a watcher that inspects the containers for which {@code needsDetails} is true. */
+    /**
+     * Creates a watcher that inspects the containers for which {@code needsDetails} is true.
+     *
+     * @param listed is called when Docker has just returned a list, before the listener; it may send further requests to Docker
+     */
     ContainerWatcher(
             DockerContainers docker,
             PresenceOptions options,
             Predicate<ListedContainer> needsDetails,
+            Consumer<Collection<RunningContainer>> listed,
             Shutdown shutdown) {
         this.docker = docker;
         this.options = options;
         this.needsDetails = needsDetails;
+        this.afterListing = listed;
         this.inspector = new Inspector(docker::inspect, shutdown::nanoTime);
         this.shutdown = shutdown;
         // Lets the thread see at once that the end was asked for.
@@ -202,6 +209,7 @@ final class ContainerWatcher {
         seen = now;
         outage.recovered();
         lastSeen = asked;
+        afterListing.accept(seen.values());
         report(seen.values());
     }
 

@@ -3,6 +3,7 @@ package io.github.rollcall.containers;
 import io.github.rollcall.containers.internal.rules.Discovery;
 import io.github.rollcall.containers.internal.rules.DnsRecords;
 import io.github.rollcall.membership.ConfigPath;
+import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
 import java.time.Duration;
@@ -74,6 +75,16 @@ public final class DiscoveryOptions extends OptionGroup {
         return new Discovery(announcePath(), dns(), networks);
     }
 
+    /** Returns one sentence for each valid option that probably does not work as intended. */
+    List<String> warnings() {
+        // CoreDNS removes exactly one part of a key when it converts the key to a name.
+        return dnsPath != null && withoutSuffix(dnsPath, "/").lastIndexOf('/') > 0
+                ? List.of("--dns-path is " + Printable.quote(dnsPath)
+                        + ", so CoreDNS returns SRV targets that do not resolve;"
+                        + " use a path with one part, such as " + DEFAULT_DNS_PATH)
+                : List.of();
+    }
+
     /** Returns lbmanager's path, or nothing without {@code --announce}. */
     private Optional<ConfigPath> announcePath() {
         return announce
@@ -87,6 +98,11 @@ public final class DiscoveryOptions extends OptionGroup {
             return Optional.empty();
         }
         String name = withoutSuffix(domain, ".").toLowerCase(Locale.ROOT);
+        check(
+                !name.matches("\\d+\\.[\\d.]+(:\\d+)?") && IpAddress.canonical(name) == null,
+                "--dns is " + Printable.quote(domain)
+                        + ": expected the domain for the records, such as svc.example.com,"
+                        + " and not the address of a DNS server");
         check(
                 name.length() <= DnsRecords.LONGEST_DOMAIN
                         && Stream.of(name.split("\\.", -1))

@@ -16,7 +16,9 @@ import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.DockerNetwork;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Durations;
@@ -55,8 +57,6 @@ public final class DockerContainers {
 
     /** One for all clients: what it learns of the answers' classes takes longer than to read an answer. */
     private static final ObjectMapper JSON = DockerClientConfig.getDefaultObjectMapper();
-
-    private static final Pattern SUBNET = Pattern.compile("((?:\\d{1,3}\\.){3})(\\d{1,3})/\\d{1,2}");
 
     /** Docker cannot inspect a container that is stuck, and all other containers wait for this request. */
     private static final Duration INSPECT_TIMEOUT = Duration.ofSeconds(3);
@@ -126,20 +126,25 @@ public final class DockerContainers {
                 timeout,
                 json -> json.<JsonNode>readValueAsTree().required("IPAM").path("Config"));
         for (JsonNode pool : pools) {
-            String gateway = pool.path("Gateway").asText("");
-            String address =
-                    gateway.isEmpty() ? firstAddress(pool.path("Subnet").asText("")) : gateway;
-            if (!address.isEmpty() && !address.contains(":")) {
-                return address;
+            Optional<String> gateway = DockerNetwork.gateway(pool).filter(address -> !Bindings.isIpv6(address));
+            if (gateway.isPresent()) {
+                return gateway.get();
             }
         }
         throw new RollcallException(ExitCode.CONFIG, "Docker's default bridge has no IPv4 address; specify --host-ip");
     }
 
-    /** Returns the first address of an IPv4 subnet, which Docker uses as the gateway by default, or an empty string. */
-    private static String firstAddress(String subnet) {
-        Matcher parts = SUBNET.matcher(subnet);
-        return parts.matches() ? parts.group(1) + (Integer.parseInt(parts.group(2)) + 1) : "";
+    /** Lists Docker's networks. */
+    List<DockerNetwork> networks() {
+        return get("its networks", "/networks", Collections.min(List.of(timeout, INSPECT_TIMEOUT)), json -> {
+            JsonNode listed = json.readValueAsTree();
+            if (listed == null || !listed.isArray()) {
+                throw new IllegalStateException("not a list");
+            }
+            List<DockerNetwork> networks = new ArrayList<>();
+            listed.forEach(network -> networks.add(DockerNetwork.of(network)));
+            return networks;
+        });
     }
 
     /** Inspects a container. Returns nothing if the container no longer exists. */

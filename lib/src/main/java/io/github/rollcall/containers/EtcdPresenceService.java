@@ -1,14 +1,21 @@
 package io.github.rollcall.containers;
 
+import io.github.rollcall.containers.internal.docker.NetworkCatalog;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
+import io.github.rollcall.containers.internal.drain.Draining;
+import io.github.rollcall.containers.internal.drain.Handover;
+import io.github.rollcall.containers.internal.drain.Listing;
 import io.github.rollcall.containers.internal.publish.AnnouncementJournal;
+import io.github.rollcall.containers.internal.publish.ConflictWatch;
 import io.github.rollcall.containers.internal.publish.ContainerView;
 import io.github.rollcall.containers.internal.publish.KeySettings;
 import io.github.rollcall.containers.internal.publish.Publisher;
 import io.github.rollcall.containers.internal.rules.Discovery;
 import io.github.rollcall.containers.internal.rules.Host;
+import io.github.rollcall.containers.internal.rules.HostLookup;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.containers.internal.rules.PublicationRules;
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lifecycle.Lifecycle;
@@ -19,17 +26,16 @@ import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.Threads;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,6 +60,10 @@ public final class EtcdPresenceService implements Monitored {
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
     private final Shutdown shutdown;
+    private final List<String> optionWarnings;
+    private final NetworkCatalog networks;
+    private final Optional<ConflictWatch> conflicts;
+    private final Optional<Handover> handover;
     private final ContainerWatcher watcher;
     private final Publisher publisher;
     private final OutageLog etcdOutage = new OutageLog(Log.of("etcd"));
@@ -61,6 +71,9 @@ public final class EtcdPresenceService implements Monitored {
 
     /** The publications from Docker's last list, before a lifecycle notice is applied. It is null before the first list. */
     private @Nullable List<Publication> listed;
+
+    /** Whether the publisher has been given Docker's first list. Before that, it is in sync without having written anything. */
+    private volatile boolean hasPublished;
 
     private boolean isReady;
 
@@ -103,20 +116,73 @@ public final class EtcdPresenceService implements Monitored {
             Lifecycle lifecycle,
             Monitoring monitoring,
             Shutdown shutdown) {
+        this(docker, etcd, options, discovery, instance, Draining.withoutWaits(lifecycle), monitoring, shutdown);
+    }
+
+    /**
+     * Creates a service that can also linger and complete lifecycle hooks. It makes no request yet.
+     *
+     * @throws RollcallException with the exit code for usage errors, if an option is invalid
+     */
+    public EtcdPresenceService(
+            DockerContainers docker,
+            EtcdConnection etcd,
+            PresenceOptions options,
+            DiscoveryOptions discovery,
+            IdentityOptions identity,
+            DrainOptions drain,
+            Monitoring monitoring,
+            Shutdown shutdown) {
+        this(
+                docker,
+                etcd,
+                options,
+                discovery,
+                identity::instance,
+                drain.draining(identity, options.ttl),
+                monitoring,
+                shutdown);
+    }
+
+    private EtcdPresenceService(
+            DockerContainers docker,
+            EtcdConnection etcd,
+            PresenceOptions options,
+            DiscoveryOptions discovery,
+            Supplier<InstanceIdentity> instance,
+            Draining draining,
+            Monitoring monitoring,
+            Shutdown shutdown) {
         options.check();
         this.docker = docker;
         this.etcd = etcd;
         this.options = options;
         this.discovery = discovery.discovery();
         this.instance = instance;
-        this.lifecycle = lifecycle;
+        this.lifecycle = draining.lifecycle();
         this.monitoring = monitoring;
         this.shutdown = shutdown;
-        watcher = new ContainerWatcher(docker, options, this.discovery::needsDetails, shutdown);
+        optionWarnings = discovery.warnings();
+        networks = new NetworkCatalog(
+                docker::networks,
+                this.discovery.networks(),
+                this.discovery.isForOtherHosts(),
+                options.interval,
+                shutdown::nanoTime);
+        watcher = new ContainerWatcher(docker, options, this.discovery::needsDetails, networks::refresh, shutdown);
         publisher = new Publisher(
-                etcd,
-                new KeySettings(options.root(), options.names, options.ttl, options.interval),
-                this::updateReadiness);
+                etcd, new KeySettings(options.root(), options.names, options.ttl, options.interval), this::keysChanged);
+        conflicts = this.discovery.isForOtherHosts()
+                ? Optional.of(new ConflictWatch(etcd, publisher, this.discovery.dns(), options.interval))
+                : Optional.empty();
+        handover = draining.hasWaits()
+                ? Optional.of(new Handover(
+                        draining,
+                        etcd,
+                        this.discovery.announcePath(),
+                        () -> publisher.notInSyncBecause() == null,
+                        shutdown))
+                : Optional.empty();
     }
 
     private static InstanceIdentity noInstance() {
@@ -124,15 +190,18 @@ public final class EtcdPresenceService implements Monitored {
     }
 
     /**
-     * Publishes until a stop is requested, withdraws all keys, and closes the connection to etcd.
+     * Publishes until a stop is requested, withdraws all keys, lingers if that is configured, and closes the connection to etcd.
      *
      * @return the exit code
      */
     public int run() {
         monitoring.start(this);
+        optionWarnings.forEach(LOG::warn);
         new DaemonThreads("docker").newThread(this::work).start();
+        handover.ifPresent(waits -> waits.followNotices());
         monitoring.awaitStop(shutdown, LOG);
         int code = withdrawAll();
+        handover.ifPresent(waits -> waits.finishStop());
         lifecycle.close();
         etcd.close();
         monitoring.close();
@@ -143,10 +212,15 @@ public final class EtcdPresenceService implements Monitored {
     private void work() {
         try {
             checkAccess();
-            Host host = findHost();
+            Host host = HostLookup.find(
+                    discovery,
+                    Optional.ofNullable(options.hostIp()),
+                    () -> retry(metadataOutage, () -> HostLookup.identity(discovery, instance)));
             Optional<AnnouncementJournal> journal = host.instanceId().flatMap(this::openJournal);
             lifecycle.start(shutdown, presence -> publishListed());
-            watcher.run(listener(new PublicationRules(discovery, host, options.ignoreHealth), journal));
+            handover.ifPresent(waits -> waits.wake());
+            conflicts.ifPresent(watch -> new Threads(shutdown::fail).start("conflicts", () -> watch.run(shutdown)));
+            watcher.run(listener(new PublicationRules(discovery, host, options.ignoreHealth, options.labels), journal));
         } catch (RuntimeException | Error e) {
             // Keys must not be kept alive when nothing watches the containers any more.
             if (e instanceof Error || !shutdown.isRequested()) {
@@ -160,35 +234,6 @@ public final class EtcdPresenceService implements Monitored {
         List<String> prefixes = new ArrayList<>(List.of(options.root() + "/"));
         discovery.dns().ifPresent(dns -> prefixes.add(dns.prefix()));
         prefixes.forEach(prefix -> retry(etcdOutage, () -> etcd.get(prefix)));
-    }
-
-    private Host findHost() {
-        Optional<String> given = Optional.ofNullable(options.hostIp());
-        if (!discovery.announcePath().isPresent() && (given.isPresent() || !discovery.publishesHostInDns())) {
-            return new Host(Optional.empty(), given);
-        }
-        InstanceIdentity identity = retry(metadataOutage, this::identity);
-        Optional<String> address = given.or(() -> Stream.of(identity.privateIp(), identity.ipv6())
-                .filter(Objects::nonNull)
-                .map(IpAddress::canonical)
-                .filter(Objects::nonNull)
-                .findFirst());
-        if (address.isEmpty() && discovery.publishesHostInDns()) {
-            throw new RollcallException(ExitCode.CONFIG, "--dns: " + Host.NO_ADDRESS);
-        }
-        return new Host(discovery.announcePath().isPresent() ? Optional.of(identity.id()) : Optional.empty(), address);
-    }
-
-    private InstanceIdentity identity() {
-        try {
-            return instance.get();
-        } catch (RollcallException e) {
-            // The client's own advice names options of the tools that call AWS.
-            String need = discovery.announcePath().isPresent()
-                    ? "--announce needs the instance id, or --instance-id"
-                    : "--dns needs the host's address, or --host-ip";
-            throw new RollcallException(e.exit(), need + ": " + e.problem(), e);
-        }
     }
 
     private Optional<AnnouncementJournal> openJournal(String instanceId) {
@@ -219,7 +264,9 @@ public final class EtcdPresenceService implements Monitored {
     private Consumer<Collection<RunningContainer>> listener(
             PublicationRules rules, Optional<AnnouncementJournal> journal) {
         return containers -> {
-            List<Publication> publications = containers.stream().map(rules::of).toList();
+            List<Publication> publications = containers.stream()
+                    .map(container -> rules.of(container, networks.networks()))
+                    .toList();
             boolean isFirst;
             synchronized (this) {
                 isFirst = listed == null;
@@ -236,9 +283,16 @@ public final class EtcdPresenceService implements Monitored {
     }
 
     private synchronized void publishListed() {
-        if (listed != null && !shutdown.isRequested()) {
-            publisher.publish(underNotice(listed));
+        // A drain goes on after a stop is requested, so a notice must still withdraw the keys.
+        if (listed != null && (!shutdown.isRequested() || lifecycle.presence() instanceof Presence.Absent)) {
+            List<Publication> current = underNotice(listed);
+            publisher.publish(current);
+            hasPublished = true;
+            handover.ifPresent(waits -> waits.published(
+                    Listing.of(current, options.names, discovery.announcePath().isPresent(), publisher::isSuperseded)));
             updateReadiness();
+        } else {
+            handover.ifPresent(waits -> waits.wake());
         }
     }
 
@@ -262,9 +316,15 @@ public final class EtcdPresenceService implements Monitored {
         return ExitCode.OK;
     }
 
+    private void keysChanged() {
+        updateReadiness();
+        conflicts.ifPresent(watch -> watch.wake());
+        handover.ifPresent(waits -> waits.wake());
+    }
+
     /** Tells systemd once that the service has started. A lifecycle notice does not delay this, because the boot must finish. */
     private synchronized void updateReadiness() {
-        if (!isReady && listed != null && notWorkingBecause() == null) {
+        if (!isReady && notWorkingBecause() == null) {
             isReady = true;
             List<String> published = publisher.publishedNames();
             String names = published.isEmpty() ? "nothing yet" : String.join(", ", published);
@@ -285,7 +345,10 @@ public final class EtcdPresenceService implements Monitored {
             return "stopping";
         }
         String outage = outage();
-        return outage == null ? publisher.notInSyncBecause() : outage;
+        if (outage != null) {
+            return outage;
+        }
+        return hasPublished ? publisher.notInSyncBecause() : "the keys are not written yet";
     }
 
     @Override
@@ -302,7 +365,13 @@ public final class EtcdPresenceService implements Monitored {
         if (outage != null) {
             notices.add(new Status.Notice(Status.Level.WARNING, outage, "Nothing new is published until it responds."));
         }
+        Stream.concat(optionWarnings.stream(), networks.warnings().stream())
+                .forEach(warning -> notices.add(new Status.Notice(Status.Level.WARNING, warning, "")));
         for (ContainerView container : containers) {
+            container
+                    .warnings()
+                    .forEach(warning -> notices.add(
+                            new Status.Notice(Status.Level.WARNING, container.name() + ": " + warning, "")));
             container
                     .problems()
                     .forEach(problem ->
@@ -334,10 +403,10 @@ public final class EtcdPresenceService implements Monitored {
                 "1 while the container's keys in etcd are out of date",
                 each,
                 container -> container.isInSync() ? 0 : 1);
-        if (discovery.announcePath().isPresent() || discovery.dns().isPresent()) {
+        if (discovery.isForOtherHosts()) {
             metrics.gauge(
                     "rollcall_container_problems",
-                    "Labels, targets and DNS records of the container that are ignored",
+                    "Labels, targets and DNS records of the container that are ignored, its load balancers without a member, and its DNS names that another project shares",
                     each,
                     container -> container.problems().size());
         }

@@ -60,7 +60,7 @@ class ContainerWatcherTest extends EtcdPresenceScene {
         List<String> args = new ArrayList<>(List.of(more));
         args.addAll(List.of("--container", web + "," + db, "--interval", Durations.format(interval)));
         PresenceOptions options = options(args.toArray(String[]::new));
-        watcher = new ContainerWatcher(docker, options, container -> false, shutdown);
+        watcher = new ContainerWatcher(docker, options, container -> false, containers -> {}, shutdown);
         Thread thread = new Thread(() -> watcher.run(containers -> {
             health = containers.stream().map(RunningContainer::health).collect(Collectors.joining());
             states.add(containers.stream()

@@ -123,6 +123,44 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
     }
 
     @Test
+    void aLoadBalancerThatASwitchHasLeftEmptyIsReported() throws Exception {
+        ContainerTargetGroup group = managedGroup();
+        Run run = announcing("--http", "127.0.0.1:0");
+        String problems = "rollcall_container_problems{container=\"" + web + "\"} ";
+        labelled(web, SINGLE);
+        awaitTargets(group, web);
+        labelled(db, SINGLE);
+        awaitTargets(group, db);
+        assertThat(run.err()).doesNotContain("has no member");
+
+        docker().docker("kill", db);
+
+        run.says("alb/us-east-1/api has no member");
+        assertThat(etcd().all(path + "/")).isEmpty();
+        assertThat(http(run, "/").body()).contains("run docker restart " + web);
+        assertThat(http(run, "/metrics").body()).contains(problems + "1.0");
+
+        docker().docker("restart", "-t", "0", web);
+        run.says("the problem no longer applies");
+        awaitTargets(group, web);
+        assertThat(http(run, "/metrics").body()).contains(problems + "0.0");
+    }
+
+    @Test
+    void aPortOnTheAddressOfAnyBridgeIsNotAnnounced() {
+        docker().docker("network", "create", own);
+        closed(() -> docker().docker("network", "rm", own));
+        String gateway = docker().docker("network", "inspect", "--format", "{{(index .IPAM.Config 0).Gateway}}", own)
+                .strip();
+        Run run = announcing();
+
+        container(web, "-p", gateway + "::80", "--label", own, "--label", "rollcall.announce=" + API);
+
+        run.says("port 80 is published only on " + gateway).says(web + ": published");
+        assertThat(etcd().all(path + "/")).isEmpty();
+    }
+
+    @Test
     void aSwitchIsNoticedEvenIfAPauseComesFirst() {
         labelled(web, SINGLE);
         Run run = announcing("--interval", "1h", "--ttl", "24h");

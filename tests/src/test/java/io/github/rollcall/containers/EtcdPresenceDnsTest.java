@@ -77,6 +77,17 @@ class EtcdPresenceDnsTest extends EtcdPresenceScene {
     }
 
     @Test
+    void aPathWithTwoPartsIsUsedWithAWarning() {
+        container(web, "-p", "80");
+
+        started("--container", web, "--dns", domain, "--host-ip", "10.0.1.7", "--dns-path", root + "/dns")
+                .says("SRV targets that do not resolve")
+                .says("ready");
+
+        assertThat(etcd().all(root + "/dns/")).hasSize(1);
+    }
+
+    @Test
     void aContainerOnTheHostsNetworkHasTheHostsAddress() {
         container(web, "--network", "host", "--expose", "8080");
 

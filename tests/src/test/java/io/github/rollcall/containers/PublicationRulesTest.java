@@ -1,117 +1,31 @@
 package io.github.rollcall.containers;
 
+import static io.github.rollcall.containers.SampleContainer.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.rollcall.containers.internal.docker.ContainerDetails;
-import io.github.rollcall.containers.internal.docker.ListedContainer;
-import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.containers.internal.publish.Claims;
 import io.github.rollcall.containers.internal.rules.Announcement;
-import io.github.rollcall.containers.internal.rules.Discovery;
 import io.github.rollcall.containers.internal.rules.DnsRecords;
 import io.github.rollcall.containers.internal.rules.Host;
 import io.github.rollcall.containers.internal.rules.Publication;
-import io.github.rollcall.containers.internal.rules.PublicationRules;
-import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.RollcallException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** What is published for a container, as a function of Docker's responses and the options. */
 class PublicationRulesTest {
     private static final String API = "alb/us-east-1/api/multiple";
     private static final String SINGLE = "alb/us-east-1/api/single";
-    private static final Host HOST = new Host(Optional.of("i-1"), Optional.of("10.0.1.7"));
 
-    /** Builds Docker's responses for one container. */
-    private static final class Container {
-        private final ObjectNode listed = json("{'Names':['/Shop_web.1'],'State':'running','Ports':[]}");
-        private final ObjectNode inspected = json("{'State':{}}");
-
-        Container(String id) {
-            listed.put("Id", id.repeat(64));
-        }
-
-        Container port(int inside, String ip, int outside) {
-            listed.withArrayProperty("Ports")
-                    .addObject()
-                    .put("PrivatePort", inside)
-                    .put("IP", ip)
-                    .put("PublicPort", outside)
-                    .put("Type", "");
-            inspected.withObject("/Config/ExposedPorts").putObject(inside + "/tcp");
-            return this;
-        }
-
-        Container label(String name, String value) {
-            listed.withObjectProperty("Labels").put(name, value);
-            return this;
-        }
-
-        Container variable(String name, String value) {
-            inspected.withArray("/Config/Env").add(name + "=" + value);
-            return this;
-        }
-
-        Container network(String name, String v4, String v6) {
-            listed.withObject("/NetworkSettings/Networks")
-                    .putObject(name)
-                    .put("IPAddress", v4)
-                    .put("GlobalIPv6Address", v6);
-            return this;
-        }
-
-        Container startedAt(int second) {
-            inspected
-                    .withObjectProperty("State")
-                    .put("StartedAt", Instant.ofEpochSecond(second).toString());
-            return this;
-        }
-
-        Publication with(String... args) {
-            return on(HOST, args);
-        }
-
-        Publication on(Host host, String... args) {
-            return new PublicationRules(discovery(args), host, false)
-                    .of(new RunningContainer(
-                            ListedContainer.of(listed, PublishedPorts.of(listed)),
-                            "172.17.0.1",
-                            Optional.of(ContainerDetails.of(inspected))));
-        }
-    }
-
-    private static ObjectNode json(String text) {
-        try {
-            return (ObjectNode) new ObjectMapper().readTree(text.replace('\'', '"'));
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static Discovery discovery(String... args) {
-        DiscoveryOptions options = new DiscoveryOptions();
-        new CommandLine(options)
-                .registerConverter(Duration.class, Durations::parse)
-                .parseArgs(args);
-        return options.discovery();
-    }
-
-    private static Container web() {
-        return new Container("a").port(80, "0.0.0.0", 32768);
+    private static SampleContainer web() {
+        return new SampleContainer("a").port(80, "0.0.0.0", 32768);
     }
 
     private static List<String> keys(Publication publication) {
@@ -127,6 +41,7 @@ class PublicationRulesTest {
         assertThat(plain.announcements()).isEmpty();
         assertThat(plain.dns().keys()).isEmpty();
         assertThat(plain.problems()).isEmpty();
+        assertThat(plain.warnings()).hasSize(2).anyMatch(warning -> warning.endsWith("runs without --announce"));
     }
 
     @Test
@@ -186,7 +101,7 @@ class PublicationRulesTest {
 
     @Test
     void theServiceNameFollowsItsPrecedence() {
-        Container web = web();
+        SampleContainer web = web();
         assertThat(name(web)).isEqualTo("shop-web-1");
         assertThat(name(web.label("com.docker.compose.service", "compose"))).isEqualTo("compose");
         assertThat(name(web.variable("SERVICE_NAME", "variable"))).isEqualTo("variable");
@@ -197,7 +112,7 @@ class PublicationRulesTest {
         assertThat(name(web.label("rollcall.80.service", "own80"))).isEqualTo("own80");
     }
 
-    private static String name(Container container) {
+    private static String name(SampleContainer container) {
         return container
                 .with("--dns", "Example.com.", "--announce")
                 .dns()
@@ -208,7 +123,7 @@ class PublicationRulesTest {
 
     @Test
     void serviceIgnoreAffectsOnlyDns() {
-        Container web = web().port(443, "", 32769).variable("SERVICE_443_IGNORE", "true");
+        SampleContainer web = web().port(443, "", 32769).variable("SERVICE_443_IGNORE", "true");
         assertThat(web.with("--dns", "example.com", "--dns-ttl", "1m").dns().keys())
                 .hasSize(1)
                 .allSatisfy((key, value) -> {
@@ -223,7 +138,7 @@ class PublicationRulesTest {
 
     @Test
     void clonedContainersOnTwoHostsHaveDifferentRecords() {
-        Host other = new Host(Optional.empty(), Optional.of("10.0.1.8"));
+        Host other = new Host(Optional.empty(), Optional.of("10.0.1.8"), Set.of());
 
         assertThat(web().with("--dns", "x").dns().keys().keySet())
                 .doesNotContainAnyElementsOf(
@@ -248,7 +163,7 @@ class PublicationRulesTest {
 
     @Test
     void aSelectedNetworkGivesTheContainersOwnAddresses() {
-        Container db = new Container("b")
+        SampleContainer db = new SampleContainer("b")
                 .port(5432, "", 0)
                 .network("app", "10.8.0.2", "fd00:0::2")
                 .label("rollcall.announce", API);
@@ -267,7 +182,7 @@ class PublicationRulesTest {
     @Test
     void aContainerWithoutPortsGetsAnAddressRecord() {
         Publication publication =
-                new Container("b").network("app", "10.8.0.2", "").with("--network", "app", "--dns", "x");
+                new SampleContainer("b").network("app", "10.8.0.2", "").with("--network", "app", "--dns", "x");
 
         assertThat(publication.isActive()).isTrue();
         assertThat(publication.dns().keys().values()).containsExactly("{\"host\":\"10.8.0.2\",\"ttl\":10}");
@@ -277,6 +192,9 @@ class PublicationRulesTest {
     @CsvSource({
         "--dns a..b",
         "--dns a_b.c",
+        "--dns 10.0.0.2",
+        "--dns 10.0.0.2.",
+        "--dns fd00::2",
         "--dns=",
         "--dns-ttl 0s --dns x",
         "--dns-path skydns --dns x",
@@ -293,12 +211,12 @@ class PublicationRulesTest {
 
     @Test
     void ofRivalsThatAppearTogetherTheLastStartedWins() {
-        Publication restarted = new Container("a")
+        Publication restarted = new SampleContainer("a")
                 .port(80, "", 1)
                 .label("rollcall.announce", SINGLE)
                 .startedAt(20)
                 .with("--announce");
-        Publication older = new Container("b")
+        Publication older = new SampleContainer("b")
                 .port(80, "", 2)
                 .label("rollcall.announce", SINGLE)
                 .startedAt(10)
@@ -313,13 +231,9 @@ class PublicationRulesTest {
 
     @Test
     void aRivalThatCannotBeInspectedCountsFromItsCreation() {
-        Container created = new Container("a").port(80, "", 1).label("rollcall.announce", SINGLE);
-        Publication newer = new PublicationRules(discovery("--announce"), HOST, false)
-                .of(new RunningContainer(
-                        ListedContainer.of(created.listed.put("Created", 20), PublishedPorts.of(created.listed)),
-                        "172.17.0.1",
-                        Optional.empty()));
-        Publication older = new Container("b")
+        SampleContainer created = new SampleContainer("a").port(80, "", 1).label("rollcall.announce", SINGLE);
+        Publication newer = created.createdAt(20).uninspected().with("--announce");
+        Publication older = new SampleContainer("b")
                 .port(80, "", 2)
                 .label("rollcall.announce", SINGLE)
                 .startedAt(10)
@@ -335,10 +249,10 @@ class PublicationRulesTest {
     @Test
     void aDeletionDoesNotSupersedeALaterClaim() {
         String key = "/lbManager/elb/us-east-1/web/single/i-1";
-        Publication blue = new Container("a")
+        Publication blue = new SampleContainer("a")
                 .label("rollcall.announce", "elb/us-east-1/web/single")
                 .with("--announce");
-        Publication green = new Container("b")
+        Publication green = new SampleContainer("b")
                 .label("rollcall.announce", "elb/us-east-1/web/single")
                 .with("--announce");
         Claims claims = new Claims();
@@ -354,11 +268,11 @@ class PublicationRulesTest {
 
     @Test
     void aContainerThatRecoversDoesNotUndoASwitch() {
-        Publication blue = new Container("a")
+        Publication blue = new SampleContainer("a")
                 .port(80, "", 1)
                 .label("rollcall.announce", SINGLE)
                 .with("--announce");
-        Publication green = new Container("b")
+        Publication green = new SampleContainer("b")
                 .port(80, "", 2)
                 .label("rollcall.announce", SINGLE)
                 .with("--announce");

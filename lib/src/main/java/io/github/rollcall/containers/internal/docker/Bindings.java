@@ -11,4 +11,14 @@ public final class Bindings {
     public static boolean isLoopback(String address) {
         return address.startsWith("127.") || address.equals("::1");
     }
+
+    /** Returns true if the address is link-local, so that no router forwards packets to it. */
+    public static boolean isLinkLocal(String address) {
+        return address.startsWith("169.254.") || address.startsWith("fe80:");
+    }
+
+    /** Returns true if the address is an IPv6 address. */
+    public static boolean isIpv6(String address) {
+        return address.contains(":");
+    }
 }

@@ -35,7 +35,7 @@ public record ContainerDetails(
         for (JsonNode variable : inspected.path("Config").path("Env")) {
             String[] parts = variable.asText("").split("=", 2);
             if (parts.length == 2
-                    && parts[0].startsWith(ListedContainer.REGISTRATOR_PREFIX)
+                    && parts[0].startsWith(LabelNames.REGISTRATOR_PREFIX)
                     && (parts[0].endsWith("_NAME") || parts[0].endsWith("_IGNORE"))) {
                 variables.put(parts[0], parts[1]);
             }

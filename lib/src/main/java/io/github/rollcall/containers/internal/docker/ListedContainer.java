@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.github.rollcall.containers.PublishedPorts;
 import io.github.rollcall.tool.IpAddress;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
  * @param labels the labels that etcd-presence reads, sorted by name
  * @param exposed the ports that the container exposes. Docker lists none for a container on the host's network.
  * @param networks the container's addresses by network name, with the IPv4 address first
+ * @param bindings every binding of each published port, in Docker's order
+ * @param gateways the gateway addresses of the container's networks
+ * @param networkMode the value of {@code docker run --network}, such as {@code host} or {@code container:ID}
  * @param created when the container was created
  */
 @NullMarked
@@ -29,10 +33,10 @@ public record ListedContainer(
         Map<String, String> labels,
         Set<ContainerPort> exposed,
         Map<String, List<String>> networks,
+        Map<ContainerPort, List<PublishedPorts.Address>> bindings,
+        Set<String> gateways,
+        String networkMode,
         Instant created) {
-    public static final String OWN_PREFIX = "rollcall.";
-    public static final String REGISTRATOR_PREFIX = "SERVICE_";
-    public static final String COMPOSE_SERVICE = "com.docker.compose.service";
     public static final String HOST_NETWORK = "host";
 
     private static final int LONGEST_ADDRESS = 45;
@@ -45,28 +49,50 @@ public record ListedContainer(
     public static ListedContainer of(JsonNode listed, PublishedPorts published) {
         Map<String, String> labels = new TreeMap<>();
         for (Map.Entry<String, JsonNode> label : listed.path("Labels").properties()) {
-            String name = label.getKey();
-            if (name.startsWith(OWN_PREFIX) || name.startsWith(REGISTRATOR_PREFIX) || name.equals(COMPOSE_SERVICE)) {
-                labels.put(name, label.getValue().asText(""));
+            if (LabelNames.isRead(label.getKey())) {
+                labels.put(label.getKey(), label.getValue().asText(""));
             }
         }
         Set<ContainerPort> exposed = new HashSet<>();
-        listed.path("Ports").forEach(port -> exposed.add(ContainerPort.of(port)));
+        Map<ContainerPort, List<PublishedPorts.Address>> bindings = new HashMap<>();
+        for (JsonNode port : listed.path("Ports")) {
+            exposed.add(ContainerPort.of(port));
+            int hostPort = port.path("PublicPort").asInt();
+            if (hostPort != 0) {
+                bindings.computeIfAbsent(ContainerPort.of(port), unused -> new ArrayList<>())
+                        .add(new PublishedPorts.Address(port.path("IP").asText(""), hostPort));
+            }
+        }
         Map<String, List<String>> networks = new HashMap<>();
+        Set<String> gateways = new HashSet<>();
         for (Map.Entry<String, JsonNode> network :
                 listed.path("NetworkSettings").path("Networks").properties()) {
-            networks.put(network.getKey(), addresses(network.getValue()));
+            networks.put(network.getKey(), addresses(network.getValue(), "IPAddress", "GlobalIPv6Address"));
+            gateways.addAll(addresses(network.getValue(), "Gateway", "IPv6Gateway"));
         }
-        if (listed.path("HostConfig").path("NetworkMode").asText("").equals(HOST_NETWORK)) {
+        String mode = listed.path("HostConfig").path("NetworkMode").asText("");
+        if (mode.equals(HOST_NETWORK)) {
             networks.put(HOST_NETWORK, List.of());
         }
         Instant created = Instant.EPOCH.plusSeconds(
                 Math.max(0, Math.min(listed.path("Created").asLong(), Instant.MAX.getEpochSecond())));
-        return new ListedContainer(published, labels, exposed, networks, created);
+        return new ListedContainer(published, labels, exposed, networks, bindings, gateways, mode, created);
     }
 
-    private static List<String> addresses(JsonNode network) {
-        return Stream.of("IPAddress", "GlobalIPv6Address")
+    /** Returns true if {@code docker compose run} started the container, which then has the labels of its service. */
+    public boolean isOneOff() {
+        return "true".equalsIgnoreCase(labels.get(LabelNames.COMPOSE_ONE_OFF));
+    }
+
+    /** Returns true if a port is published on one address of the host that is not a loopback address. */
+    boolean isBoundToOneAddress() {
+        return bindings.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(binding -> !binding.isWildcard() && !Bindings.isLoopback(binding.host()));
+    }
+
+    static List<String> addresses(JsonNode network, String... fields) {
+        return Stream.of(fields)
                 .map(field -> network.path(field).asText(""))
                 .filter(text -> !text.isEmpty() && text.length() <= LONGEST_ADDRESS)
                 .map(IpAddress::canonical)
@@ -75,6 +101,6 @@ public record ListedContainer(
     }
 
     public ListedContainer with(PublishedPorts corrected) {
-        return new ListedContainer(corrected, labels, exposed, networks, created);
+        return new ListedContainer(corrected, labels, exposed, networks, bindings, gateways, networkMode, created);
     }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Obstacles {
     public static final String NO_PORT = "without a published port";
+    public static final String ONE_OFF = "a one-off container without a published port";
 
     private Obstacles() {}
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -96,9 +97,15 @@ final class ContainerPresence {
             loggedProblems.clear();
         }
         publication = next;
-        for (String problem : next.problems()) {
-            if (loggedProblems.add(problem)) {
-                log.error(problem);
+        logOnce(next.problems(), log::error);
+        logOnce(next.warnings(), log::warn);
+        logOnce(next.notes(), log::info);
+    }
+
+    private void logOnce(List<String> sentences, Consumer<String> level) {
+        for (String sentence : sentences) {
+            if (loggedProblems.add(sentence)) {
+                level.accept(sentence);
             }
         }
     }

@@ -14,17 +14,27 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A snapshot of one container for the status page and the metrics.
  *
- * @param problems one sentence for each label or record that is ignored
+ * @param problems one sentence for each label or record that is ignored, and for each conflict
+ * @param warnings one sentence for each probable mistake
  */
 @NullMarked
 public record ContainerView(
-        Status.Subject subject, List<String> problems, boolean isPublished, boolean isInSync, long leaseLosses) {
-    static ContainerView of(ContainerPresence presence, Claims claims, Map<String, LeasedKeys> shared) {
+        Status.Subject subject,
+        List<String> problems,
+        List<String> warnings,
+        boolean isPublished,
+        boolean isInSync,
+        long leaseLosses) {
+    static ContainerView of(
+            ContainerPresence presence, Claims claims, Map<String, LeasedKeys> shared, List<String> conflicts) {
         LeasedKeys lease = presence.lease();
         String failure = Objects.requireNonNullElse(lease.notInSyncBecause(), "");
         boolean isInSync = failure.isEmpty();
-        List<String> problems =
-                presence.publication().map(Publication::problems).orElse(List.of());
+        List<String> problems = new ArrayList<>(
+                presence.publication().map(Publication::problems).orElse(List.of()));
+        problems.addAll(conflicts);
+        List<String> warnings =
+                presence.publication().map(Publication::warnings).orElse(List.of());
         List<Status.Member> members = new ArrayList<>();
         presence.publication().filter(Publication::isActive).ifPresent(publication -> {
             publication.ports().forEach((port, address) -> members.add(member(port + " at " + address, lease)));
@@ -37,13 +47,17 @@ public record ContainerView(
             }
             publication.dns().names().forEach(name -> members.add(member("DNS " + name, lease)));
         });
+        presence.publication().ifPresent(publication -> publication
+                .notes()
+                .forEach(note ->
+                        members.add(new Status.Member("load balancers and DNS", false, false, Level.OK, "", note))));
         Level level = !problems.isEmpty() ? Level.ERROR : isInSync ? Level.OK : Level.WARNING;
         String summary = !presence.reason().isEmpty()
                 ? "not published: " + presence.reason()
                 : isInSync ? "published" : "not in etcd yet";
         Status.Subject subject = new Status.Subject(
                 presence.name(), level, summary, members, failure, isInSync ? null : lease.retryAt());
-        return new ContainerView(subject, problems, presence.isPublished(), isInSync, lease.losses());
+        return new ContainerView(subject, problems, warnings, presence.isPublished(), isInSync, lease.losses());
     }
 
     private static Status.Member member(String name, LeasedKeys lease) {

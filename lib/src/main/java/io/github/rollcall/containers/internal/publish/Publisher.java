@@ -9,6 +9,7 @@ import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +39,10 @@ public final class Publisher {
     private final SharedKeys shared = new SharedKeys(this::newSharedLease);
     private Function<Publication, Map<String, String>> journalRecord = publication -> Map.of();
     private List<Publication> publications = List.of();
+    private List<Conflict> conflicts = List.of();
     private boolean isClosed;
 
-    /** Calls {@code changed} whenever etcd has confirmed a change, without holding the lock. */
+    /** Calls {@code changed} whenever etcd has confirmed a change or keys were deleted, without holding the lock. */
     public Publisher(EtcdConnection etcd, KeySettings options, Runnable changed) {
         this.etcd = etcd;
         this.options = options;
@@ -153,6 +155,7 @@ public final class Publisher {
             });
             reconcile();
         }
+        changed.run();
     }
 
     /** A key of class {@code multiple} is also deleted in a switch, when its load balancer changes to class {@code single}. */
@@ -196,10 +199,50 @@ public final class Publisher {
                 .toList();
     }
 
+    synchronized List<Publication> publications() {
+        return publications;
+    }
+
+    /** Returns true if the container's key was deleted in a switch. */
+    public synchronized boolean isSuperseded(Publication publication, Announcement announcement) {
+        return claims.isSuperseded(publication, announcement);
+    }
+
+    synchronized void setConflicts(List<Conflict> found) {
+        conflicts = found;
+    }
+
+    /** Returns what the running and healthy containers ask for, with the state of each key. */
+    synchronized List<Vacancies.Candidate> candidates() {
+        Map<String, LeasedKeys> sharedLeases = shared.leases();
+        List<Vacancies.Candidate> candidates = new ArrayList<>();
+        for (ContainerPresence presence : presences.values()) {
+            presence.publication().filter(Publication::isActive).ifPresent(publication -> {
+                for (Announcement announcement : publication.announcements()) {
+                    LeasedKeys lease = sharedLeases.getOrDefault(announcement.key(), presence.lease());
+                    Vacancies.State written = lease.isInSync() ? Vacancies.State.WRITTEN : Vacancies.State.PENDING;
+                    candidates.add(
+                            claims.isSuperseded(publication, announcement)
+                                    ? new Vacancies.Candidate(
+                                            presence.name(), announcement, Vacancies.State.SUPERSEDED, 0)
+                                    : new Vacancies.Candidate(presence.name(), announcement, written, lease.id()));
+                }
+            });
+        }
+        return candidates;
+    }
+
     public synchronized List<ContainerView> views() {
         Map<String, LeasedKeys> sharedLeases = shared.leases();
         return presences.values().stream()
-                .map(presence -> ContainerView.of(presence, claims, sharedLeases))
+                .map(presence -> ContainerView.of(
+                        presence,
+                        claims,
+                        sharedLeases,
+                        conflicts.stream()
+                                .filter(conflict -> conflict.container().equals(presence.name()))
+                                .map(Conflict::sentence)
+                                .toList()))
                 .toList();
     }
 

@@ -1,8 +1,6 @@
 package io.github.rollcall.containers.internal.rules;
 
-import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerPort;
-import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
@@ -16,9 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Translates the labels {@code rollcall.announce} and {@code rollcall.PORT.announce} into lbmanager's keys. */
@@ -27,17 +24,23 @@ public final class AnnounceLabels {
     /** The limit keeps the keys of a container within one etcd transaction. */
     public static final int MOST_TARGETS = 32;
 
-    private static final String ANY_PORT = "rollcall.announce";
     private static final String SUFFIX = ".announce";
     private static final String BY_ADDRESS = "/ip";
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
 
     private final ConfigPath path;
     private final Host host;
+    private final Endpoints all;
+    private final Map<ContainerPort, Endpoint> endpoints;
+    private final Findings findings;
 
-    AnnounceLabels(ConfigPath path, Host host) {
+    /** Creates the reader for one container, which reports each ignored label or target to the findings. */
+    AnnounceLabels(ConfigPath path, Host host, Endpoints endpoints, Findings findings) {
         this.path = path;
         this.host = host;
+        this.all = endpoints;
+        this.endpoints = endpoints.forLoadBalancers();
+        this.findings = findings;
     }
 
     /** Returns true if a label seems to name a target of class {@code single}. */
@@ -47,55 +50,46 @@ public final class AnnounceLabels {
                         label.getKey().endsWith(SUFFIX) && label.getValue().contains("/single"));
     }
 
-    /**
-     * Returns the announcements of all valid targets.
-     *
-     * @param problems receives one sentence for each label or target that is ignored
-     */
-    List<Announcement> read(
-            Map<String, String> labels, Map<ContainerPort, Endpoint> endpoints, Consumer<String> problems) {
+    /** Returns the announcements of all valid targets. */
+    List<Announcement> read(List<OwnLabel> labels) {
         Set<Announcement> announcements = new LinkedHashSet<>();
         int count = 0;
-        for (Map.Entry<String, String> label : labels.entrySet()) {
-            String name = label.getKey();
-            // An empty value switches off a label that the container inherits from its image.
-            if (!name.startsWith(ListedContainer.OWN_PREFIX)
-                    || name.endsWith(DnsRecords.LABEL_SUFFIX)
-                    || label.getValue().isBlank()) {
-                continue;
-            }
+        for (OwnLabel label : labels) {
             List<String> targets = SEPARATOR
-                    .splitAsStream(label.getValue())
+                    .splitAsStream(label.value())
                     .filter(target -> !target.isEmpty())
                     .limit(MOST_TARGETS + 1)
                     .toList();
             count += targets.size();
             if (count > MOST_TARGETS) {
-                problems.accept("label " + Printable.quote(name)
+                findings.problem("label " + Printable.quote(label.name())
                         + " and those after it are ignored: a container can have at most " + MOST_TARGETS + " targets");
                 break;
             }
+            if (targets.isEmpty()) {
+                findings.problem(label.ignored("it names no target"));
+            }
             for (String target : targets) {
                 try {
-                    announcements.add(new Announcement(path, key(target, port(name), endpoints)));
+                    announcements.add(new Announcement(path, key(target, label.port())));
                 } catch (IllegalArgumentException e) {
-                    problems.accept("label " + Printable.quote(name) + ": " + Printable.quote(target) + " is ignored: "
-                            + e.getMessage());
+                    findings.problem("label " + Printable.quote(label.name()) + ": " + Printable.quote(target)
+                            + " is ignored: " + e.getMessage());
                 }
             }
         }
-        return withoutRivals(announcements, problems);
+        return withoutRivals(announcements);
     }
 
     /** Drops a second key of a load balancer in class {@code single}, because lbmanager would delete one of the two. */
-    private static List<Announcement> withoutRivals(Set<Announcement> announcements, Consumer<String> problems) {
+    private List<Announcement> withoutRivals(Set<Announcement> announcements) {
         List<Announcement> kept = new ArrayList<>();
         for (Announcement next : announcements) {
             boolean isRival = kept.stream()
                     .anyMatch(first -> (first.isSingle() || next.isSingle())
                             && first.singlePrefix().equals(next.singlePrefix()));
             if (isRival) {
-                problems.accept(next.member() + " is ignored: a load balancer of class " + MemberClass.SINGLE.word()
+                findings.problem(next.member() + " is ignored: a load balancer of class " + MemberClass.SINGLE.word()
                         + " can have only one key");
             } else {
                 kept.add(next);
@@ -104,21 +98,7 @@ public final class AnnounceLabels {
         return kept;
     }
 
-    private static Optional<ContainerPort> port(String label) {
-        if (label.equals(ANY_PORT)) {
-            return Optional.empty();
-        }
-        if (!label.endsWith(SUFFIX)) {
-            throw new IllegalArgumentException(
-                    "the label is unknown; expected rollcall.announce or rollcall.PORT.announce");
-        }
-        String port = label.substring(ListedContainer.OWN_PREFIX.length(), label.length() - SUFFIX.length());
-        return Optional.of(ContainerPort.parse(port)
-                .orElseThrow(() ->
-                        new IllegalArgumentException(Printable.quote(port) + " is not a port such as 80 or 53-udp")));
-    }
-
-    private MemberKey key(String target, Optional<ContainerPort> port, Map<ContainerPort, Endpoint> endpoints) {
+    private MemberKey key(String target, Optional<ContainerPort> port) {
         String text = path.relative(target);
         boolean isByAddress = text.startsWith(BalancerType.ALB.word() + "/") && text.endsWith(BY_ADDRESS);
         if (!isByAddress && MemberKey.hasMember(text)) {
@@ -130,63 +110,80 @@ public final class AnnounceLabels {
         String member =
                 switch (balancer.type()) {
                     case ALB -> {
-                        Endpoint endpoint = endpoint(port, endpoints);
+                        ContainerPort selected = select(port);
+                        Endpoint endpoint = reachable(selected);
                         boolean isInstance = endpoint instanceof Endpoint.OnHost && !isByAddress;
+                        if (isInstance) {
+                            requireOnInstance(selected, endpoint);
+                        }
                         yield new Member(isInstance ? instance() : address(endpoint), endpoint.port()).toString();
                     }
                     case ELB -> {
-                        port.ifPresent(named -> endpoint(port, endpoints));
+                        // Without a port in the label, another process of the host may serve the listener's port.
+                        port.ifPresent(named -> requireOnInstance(named, reachable(named)));
                         yield instance();
                     }
-                    case ROUTE53 -> address(anyEndpoint(port, endpoints));
+                    case ROUTE53 -> address(reachable(select(port.or(this::anyPort))));
                 };
         return new MemberKey(balancer, balancer.parseMember(member));
     }
 
-    /** Selects an endpoint for its address alone, so the label needs no port if all ports have the same address. */
-    private Endpoint anyEndpoint(Optional<ContainerPort> port, Map<ContainerPort, Endpoint> endpoints) {
-        boolean hasOneAddress = endpoints.values().stream()
-                        .map(endpoint -> endpoint.addresses(host))
-                        .distinct()
-                        .count()
-                == 1;
-        return endpoint(
-                port.or(() ->
-                        endpoints.keySet().stream().filter(any -> hasOneAddress).findAny()),
-                endpoints);
+    /** Returns any port if all ports have the same address. A label that needs only the address can then omit the port. */
+    private Optional<ContainerPort> anyPort() {
+        long addresses = endpoints.values().stream()
+                .map(endpoint -> endpoint.addresses(host))
+                .distinct()
+                .count();
+        return addresses == 1 ? endpoints.keySet().stream().findAny() : Optional.empty();
     }
 
-    private static Endpoint endpoint(Optional<ContainerPort> named, Map<ContainerPort, Endpoint> endpoints) {
+    private ContainerPort select(Optional<ContainerPort> named) {
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the container has no published port; publish one with -p, or see --network");
+            throw new IllegalArgumentException(all.whyNone());
         }
         if (named.isEmpty() && endpoints.size() > 1) {
-            throw new IllegalArgumentException(
-                    "the container has several ports (" + names(endpoints) + "); use the label rollcall.PORT.announce");
+            throw new IllegalArgumentException("the container has several ports (" + Endpoints.names(endpoints)
+                    + "); use the label rollcall.PORT.announce");
         }
-        ContainerPort port = named.orElseGet(() -> endpoints.keySet().iterator().next());
+        return named.orElseGet(() -> endpoints.keySet().iterator().next());
+    }
+
+    private Endpoint reachable(ContainerPort port) {
         Endpoint endpoint = endpoints.get(port);
         if (endpoint == null) {
-            throw new IllegalArgumentException(
-                    "port " + port + " is not published; the container's ports are " + names(endpoints));
+            throw new IllegalArgumentException(all.whyMissing(port, endpoints));
         }
-        if (endpoint instanceof Endpoint.OnHost onHost
-                && Bindings.isLoopback(onHost.binding().host())) {
-            throw new IllegalArgumentException("port " + port + " is published only on "
-                    + onHost.binding().host() + ", which other hosts cannot reach");
+        Optional<String> unreachable = all.whyUnreachable(port, endpoint);
+        if (unreachable.isPresent()) {
+            throw new IllegalArgumentException(unreachable.get());
         }
+        all.ipVersionWarning(port, endpoint).ifPresent(findings::warning);
+        all.network()
+                .filter(network -> endpoint instanceof Endpoint.OnNetwork
+                        && all.reachability().isBridge(network.name()))
+                .ifPresent(
+                        network -> findings.warning("the announced address is on the bridge network " + network.name()
+                                + ", which other hosts reach only through a route to this host; otherwise publish port "
+                                + port));
         return endpoint;
     }
 
-    private static String names(Map<ContainerPort, Endpoint> endpoints) {
-        int shown = 10;
-        return endpoints.keySet().stream()
-                        .map(ContainerPort::toString)
-                        .sorted()
-                        .limit(shown)
-                        .collect(Collectors.joining(", "))
-                + (endpoints.size() > shown ? ", ..." : "");
+    /** A load balancer sends the traffic for an instance to the instance's primary address. */
+    private void requireOnInstance(ContainerPort port, Endpoint endpoint) {
+        if (!(endpoint instanceof Endpoint.OnHost onHost)) {
+            return;
+        }
+        String bound =
+                "port " + port + " is published only on " + onHost.binding().host();
+        if (all.reachability().missesInstance(onHost.binding())) {
+            throw new IllegalArgumentException(bound + ", but the load balancer connects to "
+                    + String.join(" or ", new TreeSet<>(host.primaryAddresses()))
+                    + "; publish it on all addresses, or use a target that ends with /ip");
+        }
+        if (all.reachability().mayMissInstance(onHost.binding())) {
+            findings.warning(bound
+                    + ", which may not be the instance's primary address; specify --private-ip to have this checked");
+        }
     }
 
     private String instance() {

@@ -22,9 +22,19 @@ public record Announcement(ConfigPath path, MemberKey member) {
         return member.member().port() == null;
     }
 
+    /** Returns the load balancer's part of the key, such as {@code alb/us-east-1/api}. */
+    public String balancerName() {
+        String balancer = member.balancer().toString();
+        return balancer.substring(0, balancer.lastIndexOf('/'));
+    }
+
+    /** Returns the prefix of the keys of both classes in the same load balancer. */
+    public String balancerPrefix() {
+        return path.key(balancerName() + "/");
+    }
+
     /** Returns the prefix of the keys of class {@code single} in the same load balancer. */
     public String singlePrefix() {
-        String balancer = member.balancer().toString();
-        return path.key(balancer.substring(0, balancer.lastIndexOf('/') + 1) + MemberClass.SINGLE.word() + "/");
+        return balancerPrefix() + MemberClass.SINGLE.word() + "/";
     }
 }

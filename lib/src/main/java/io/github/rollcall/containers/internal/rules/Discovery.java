@@ -22,6 +22,11 @@ public record Discovery(Optional<ConfigPath> announcePath, Optional<DnsRecords> 
                 || (announcePath.isPresent() && AnnounceLabels.mentionsSingle(container.labels()));
     }
 
+    /** Returns true if addresses are given to load balancers or to DNS clients. */
+    public boolean isForOtherHosts() {
+        return announcePath.isPresent() || dns.isPresent();
+    }
+
     /** Returns true if DNS records are meant to hold the host's address, and not the addresses of containers. */
     public boolean publishesHostInDns() {
         return dns.isPresent() && (networks.isEmpty() || networks.contains(ListedContainer.HOST_NETWORK));

@@ -5,24 +5,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerDetails;
 import io.github.rollcall.containers.internal.docker.ContainerPort;
-import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.LabelNames;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,14 +29,18 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A key is {@code PATH/REVERSED_DOMAIN/SERVICE/PORT/REPLICA}. CoreDNS answers a query with all keys below the name, so
  * {@code SERVICE.DOMAIN} returns every port and {@code PORT.SERVICE.DOMAIN} returns one.
+ *
+ * <p>A container of a Compose project has the same records under {@code SERVICE.PROJECT.compose.DOMAIN}. Without the label
+ * {@code compose}, a service that has the name of a project would also resolve to all containers of that project.
  */
 @NullMarked
 public final class DnsRecords {
-    static final String LABEL_SUFFIX = ".service";
+    private static final String PROJECTS = "compose";
 
     /** A name has at most 253 characters. This leaves room for the labels of the service, the port and the replica. */
     public static final int LONGEST_DOMAIN = 150;
 
+    private static final int LONGEST_NAME = 253;
     private static final int LONGEST_LABEL = 63;
     private static final int DIGEST_DIGITS = 8;
     private static final Pattern INVALID = Pattern.compile("[^a-z0-9-]");
@@ -47,10 +50,11 @@ public final class DnsRecords {
      *
      * @param names the names that resolve to the container, such as {@code web.example.com}
      * @param keys the keys and their values
+     * @param services the service names, which other containers may also have
      */
-    public record Result(SortedSet<String> names, Map<String, String> keys) {
+    public record Result(SortedSet<String> names, Map<String, String> keys, Set<DnsName> services) {
         static Result none() {
-            return new Result(new TreeSet<>(), new TreeMap<>());
+            return new Result(new TreeSet<>(), new TreeMap<>(), new HashSet<>());
         }
     }
 
@@ -72,29 +76,69 @@ public final class DnsRecords {
         return prefix;
     }
 
+    /** Returns the prefix of the keys of a service name, with a final slash. */
+    public String prefixOf(String service) {
+        return prefix + service + "/";
+    }
+
+    /** Returns the prefix of the keys of a service in one Compose project, with a final slash. */
+    public String prefixOf(String service, String project) {
+        return projectsPrefix() + project + "/" + service + "/";
+    }
+
+    /** Returns the prefix of the keys {@code PROJECT/SERVICE/...} of all Compose projects, with a final slash. */
+    public String projectsPrefix() {
+        return prefixOf(PROJECTS);
+    }
+
+    /** Returns the name that all projects share. */
+    public String nameOf(String service) {
+        return service + "." + domain;
+    }
+
+    /** Returns the name of a service in one Compose project. */
+    public String nameOf(String service, String project) {
+        return service + "." + project + "." + nameOf(PROJECTS);
+    }
+
     /**
      * Returns the records of a container.
      *
-     * @param problems receives one sentence for each reason why a record is missing
+     * @param labels the container's labels that name its service
+     * @param findings receives the reason why a record is missing or a label has no effect
      */
     Result of(
             RunningContainer container,
             ContainerDetails details,
+            List<OwnLabel> labels,
             Endpoints endpoints,
             Host host,
-            Consumer<String> problems) {
-        Builder builder = new Builder(container, details, problems);
-        endpoints.forClients().forEach((port, endpoint) -> {
-            // A loopback address would send the clients on other hosts to themselves.
-            if (!(endpoint instanceof Endpoint.OnHost onHost
-                    && Bindings.isLoopback(onHost.binding().host()))) {
+            Findings findings) {
+        Builder builder = new Builder(container, new ServiceNames(container, details, labels), findings);
+        Map<ContainerPort, Endpoint> ports = endpoints.forDns();
+        ports.forEach((port, endpoint) -> {
+            if (builder.names.isIgnored(Optional.of(port))) {
+                return;
+            }
+            Optional<String> unreachable = endpoints.whyUnreachable(port, endpoint);
+            if (unreachable.isEmpty()) {
+                endpoints.ipVersionWarning(port, endpoint).ifPresent(findings::warning);
                 builder.add(Optional.of(port), endpoint.addresses(host), endpoint.port());
+            } else if (!isOnLoopback(endpoint)) {
+                // A port on a loopback address is private on purpose. It is reported only if a label asks for a record.
+                findings.problem("no DNS record: " + unreachable.get());
             }
         });
-        if (endpoints.forClients().isEmpty()) {
+        if (ports.isEmpty() && !builder.names.isIgnored(Optional.empty())) {
             endpoints.network().ifPresent(network -> builder.add(Optional.empty(), network.addresses(), 0));
         }
+        builder.names.reportUnused(endpoints, findings);
         return builder.result;
+    }
+
+    private static boolean isOnLoopback(Endpoint endpoint) {
+        return endpoint instanceof Endpoint.OnHost onHost
+                && Bindings.isLoopback(onHost.binding().host());
     }
 
     /** Converts a name to a DNS label. The result is empty if the name has no ASCII letter or digit. */
@@ -122,69 +166,63 @@ public final class DnsRecords {
 
     private final class Builder {
         private final RunningContainer container;
-        private final Map<String, String> labels;
-        private final Map<String, String> variables;
-        private final Consumer<String> problems;
+        private final ServiceNames names;
+        private final Optional<String> project;
+        private final Findings findings;
         private final Result result = Result.none();
 
-        Builder(RunningContainer container, ContainerDetails details, Consumer<String> problems) {
+        Builder(RunningContainer container, ServiceNames names, Findings findings) {
             this.container = container;
-            this.labels = container.listed().labels();
-            this.variables = details.variables();
-            this.problems = problems;
+            this.names = names;
+            this.project = Optional.ofNullable(container.listed().labels().get(LabelNames.COMPOSE_PROJECT))
+                    .map(DnsRecords::label)
+                    .filter(label -> !label.isEmpty());
+            this.findings = findings;
         }
 
         void add(Optional<ContainerPort> port, List<String> addresses, int reachedAt) {
-            if (registrator(port, "IGNORE").findAny().isPresent()) {
-                return;
-            }
-            String name = serviceName(port);
+            Optional<String> chosen = names.chosen(port);
+            String name = chosen.orElseGet(names::byDefault);
             String service = label(name);
             if (service.isEmpty()) {
-                problems.accept(
+                findings.problem(
                         "no DNS record: the service name " + Printable.quote(name) + " has no ASCII letter or digit");
                 return;
             }
+            if (service.equals(PROJECTS)) {
+                findings.warning(
+                        "the DNS name " + nameOf(service)
+                                + " also resolves to all Compose projects; choose another name with the label rollcall.service");
+            }
             if (addresses.isEmpty()) {
-                problems.accept("no DNS record: " + Host.NO_ADDRESS);
+                findings.problem("no DNS record: " + Host.NO_ADDRESS);
             }
             for (String address : addresses) {
                 // Hosts that were started from one machine image can have containers with the same id.
                 String replica = label(container.shortId() + "-" + Digests.of(address, DIGEST_DIGITS));
+                String suffix = port.map(p -> p + "/").orElse("") + replica;
                 ObjectNode record = JsonNodeFactory.instance.objectNode().put("host", address);
                 if (port.isPresent()) {
                     record.put("port", reachedAt);
                 }
                 // Without this field, CoreDNS before 1.12.4 uses part of the lease's id as the TTL.
                 record.put("ttl", ttl.toSeconds());
-                result.keys()
-                        .put(prefix + service + "/" + port.map(p -> p + "/").orElse("") + replica, record.toString());
-                result.names().add(service + "." + domain);
+                result.keys().put(prefixOf(service) + suffix, record.toString());
+                result.names().add(nameOf(service));
+                result.services().add(new DnsName(service, project, chosen.isPresent()));
+                project.ifPresent(own -> addToProject(service, own, suffix, record.toString()));
             }
         }
 
-        private String serviceName(Optional<ContainerPort> port) {
-            Stream<String> own = Stream.concat(
-                    port.stream().map(p -> ListedContainer.OWN_PREFIX + p + LABEL_SUFFIX),
-                    Stream.of("rollcall" + LABEL_SUFFIX));
-            return Stream.of(
-                            own.flatMap(name -> value(labels, name)),
-                            registrator(port, "NAME"),
-                            value(labels, ListedContainer.COMPOSE_SERVICE))
-                    .flatMap(names -> names)
-                    .findFirst()
-                    .orElse(container.name());
-        }
-
-        /** Returns registrator's settings by precedence: the form with a port comes first, and a label before a variable. */
-        private Stream<String> registrator(Optional<ContainerPort> port, String setting) {
-            return Stream.concat(port.stream().map(p -> p.number() + "_" + setting), Stream.of(setting))
-                    .map(name -> ListedContainer.REGISTRATOR_PREFIX + name)
-                    .flatMap(name -> value(labels.containsKey(name) ? labels : variables, name));
-        }
-
-        private Stream<String> value(Map<String, String> settings, String name) {
-            return Stream.of(Objects.requireNonNullElse(settings.get(name), "")).filter(value -> !value.isBlank());
+        private void addToProject(String service, String own, String suffix, String record) {
+            String name = nameOf(service, own);
+            // CoreDNS makes the target of an SRV record from the whole key.
+            if (suffix.length() + 1 + name.length() > LONGEST_NAME) {
+                findings.warning("no DNS record for " + name + ": the name is too long");
+                return;
+            }
+            result.keys().put(prefixOf(service, own) + suffix, record);
+            result.names().add(name);
         }
     }
 }

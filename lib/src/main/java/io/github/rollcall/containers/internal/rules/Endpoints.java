@@ -4,36 +4,57 @@ import io.github.rollcall.containers.PublishedPorts.Address;
 import io.github.rollcall.containers.internal.docker.ContainerPort;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
+import io.github.rollcall.tool.Printable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The places at which a container can be reached.
  *
- * @param published the ports that Docker publishes on the host
+ * @param published the ports that Docker publishes on the host, with the bindings for the keys below {@code --root}
+ * @param remote the same ports, with the bindings for other hosts
  * @param network the container's presence on the first network of {@code --network} that it is attached to
  */
 @NullMarked
-record Endpoints(Map<ContainerPort, Endpoint> published, Optional<Attachment> network) {
+record Endpoints(
+        ListedContainer container,
+        Reachability reachability,
+        Map<ContainerPort, Endpoint> published,
+        Map<ContainerPort, Endpoint> remote,
+        Optional<Attachment> network) {
+    private static final int MOST_PORTS_SHOWN = 10;
+
     /**
      * A container's presence on a network.
      *
      * @param addresses the addresses for clients on other hosts, which matter if the container exposes no port
      * @param exposed the ports that the container exposes
      */
-    record Attachment(List<String> addresses, Map<ContainerPort, Endpoint> exposed) {}
+    record Attachment(String name, List<String> addresses, Map<ContainerPort, Endpoint> exposed) {}
 
-    static Endpoints of(RunningContainer container, List<String> networks, Host host) {
+    static Endpoints of(RunningContainer container, List<String> networks, Host host, Reachability reachability) {
+        ListedContainer listed = container.listed();
         Map<ContainerPort, Endpoint> published = new HashMap<>();
-        container.listed().published().ports().forEach((name, binding) -> ContainerPort.parse(name)
-                .ifPresent(port -> published.put(port, new Endpoint.OnHost(binding))));
+        Map<ContainerPort, Endpoint> remote = new HashMap<>();
+        listed.published().ports().forEach((name, binding) -> ContainerPort.parse(name)
+                .ifPresent(port -> {
+                    published.put(port, new Endpoint.OnHost(binding));
+                    remote.put(
+                            port,
+                            new Endpoint.OnHost(reachability.select(
+                                    binding, listed.bindings().getOrDefault(port, List.of()))));
+                }));
         return new Endpoints(
+                listed,
+                reachability,
                 published,
+                remote,
                 networks.stream()
                         .flatMap(network -> attachment(container, network, host).stream())
                         .findFirst());
@@ -45,6 +66,7 @@ record Endpoints(Map<ContainerPort, Endpoint> published, Optional<Attachment> ne
             return container
                     .details()
                     .map(details -> new Attachment(
+                            network,
                             host.address().stream().toList(),
                             endpoints(details.exposed(), port -> new Endpoint.OnHost(new Address("", port)))));
         }
@@ -52,7 +74,7 @@ record Endpoints(Map<ContainerPort, Endpoint> published, Optional<Attachment> ne
             return Optional.empty();
         }
         return Optional.of(new Attachment(
-                own, endpoints(container.listed().exposed(), port -> new Endpoint.OnNetwork(own, port))));
+                network, own, endpoints(container.listed().exposed(), port -> new Endpoint.OnNetwork(own, port))));
     }
 
     private static Map<ContainerPort, Endpoint> endpoints(Set<ContainerPort> ports, IntFunction<Endpoint> endpoint) {
@@ -61,13 +83,73 @@ record Endpoints(Map<ContainerPort, Endpoint> published, Optional<Attachment> ne
         return endpoints;
     }
 
-    /** Returns the endpoints for keys and DNS records. The selected network takes precedence over published ports. */
-    Map<ContainerPort, Endpoint> forClients() {
+    /** Returns the endpoints for the keys below {@code --root}. The selected network takes precedence over published ports. */
+    Map<ContainerPort, Endpoint> forKeys() {
         return network.map(Attachment::exposed).orElse(published);
+    }
+
+    /** Returns the endpoints for DNS records. The selected network takes precedence over published ports. */
+    Map<ContainerPort, Endpoint> forDns() {
+        return network.map(Attachment::exposed).orElse(remote);
     }
 
     /** Returns the endpoints for load balancers. Published ports take precedence, because a load balancer can reach the host. */
     Map<ContainerPort, Endpoint> forLoadBalancers() {
-        return published.isEmpty() ? forClients() : published;
+        return remote.isEmpty() ? forDns() : remote;
+    }
+
+    /** Returns the reason why other hosts cannot reach the endpoint of a port, or nothing if they can. */
+    Optional<String> whyUnreachable(ContainerPort port, Endpoint endpoint) {
+        return endpoint instanceof Endpoint.OnHost onHost && reachability.isLocalOnly(onHost.binding())
+                ? Optional.of("port " + port + " is published only on "
+                        + onHost.binding().host() + ", which other hosts cannot reach; publish it on all addresses")
+                : Optional.empty();
+    }
+
+    /** Returns a warning if the endpoint accepts only IPv6 connections, although clients are given an IPv4 address. */
+    Optional<String> ipVersionWarning(ContainerPort port, Endpoint endpoint) {
+        return endpoint instanceof Endpoint.OnHost onHost && reachability.hasOtherIpVersion(onHost.binding())
+                ? Optional.of("port " + port + " is published only for IPv6, but the host's address is an IPv4 address")
+                : Optional.empty();
+    }
+
+    /** Explains why the container has no endpoint, with the remedy that its network mode allows. */
+    String whyNone() {
+        String mode = container.networkMode();
+        if (mode.startsWith("container:")) {
+            return "the container shares the network of container "
+                    + Printable.quote("%.12s".formatted(mode.substring(mode.indexOf(':') + 1)))
+                    + " and has no ports of its own; publish the port and set the label on that container";
+        }
+        if (mode.equals("none")) {
+            return "the container has no network";
+        }
+        if (network.isPresent()) {
+            return "the container exposes no port; add one with --expose";
+        }
+        return mode.equals(ListedContainer.HOST_NETWORK)
+                ? "the container uses the host's network; expose its port, and run etcd-presence with --network host"
+                : "the container has no published port; publish one with -p, or see --network";
+    }
+
+    /** Explains why a port that a label names is not among these endpoints. */
+    String whyMissing(ContainerPort port, Map<ContainerPort, Endpoint> endpoints) {
+        if (endpoints.isEmpty()) {
+            return whyNone();
+        }
+        return endpoints.entrySet().stream()
+                .filter(other -> other.getValue().port() == port.number())
+                .findFirst()
+                .map(other -> port + " is the port on the host; use the container's port, " + other.getKey())
+                .orElseGet(() -> "port " + port + " is not published; the container's ports are " + names(endpoints));
+    }
+
+    static String names(Map<ContainerPort, Endpoint> endpoints) {
+        return endpoints.keySet().stream()
+                        .map(ContainerPort::toString)
+                        .sorted()
+                        .limit(MOST_PORTS_SHOWN)
+                        .collect(Collectors.joining(", "))
+                + (endpoints.size() > MOST_PORTS_SHOWN ? ", ..." : "");
     }
 }

@@ -1,6 +1,7 @@
 package io.github.rollcall.containers.internal.rules;
 
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -8,8 +9,9 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param instanceId the EC2 instance id, which is present with {@code --announce}
  * @param address the address at which other hosts reach a port that is bound to every address of this host
+ * @param primaryAddresses the addresses to which a load balancer sends the traffic for this instance; none if they are unknown
  */
 @NullMarked
-public record Host(Optional<String> instanceId, Optional<String> address) {
+public record Host(Optional<String> instanceId, Optional<String> address, Set<String> primaryAddresses) {
     public static final String NO_ADDRESS = "the address of this host is unknown; set it with --host-ip";
 }

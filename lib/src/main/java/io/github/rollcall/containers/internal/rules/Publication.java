@@ -16,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
  * @param obstacle the reason why nothing is published at the moment, in a few words
  * @param ports the addresses for the keys below {@code --root}, by port name
  * @param problems one sentence for each label or record that is ignored
+ * @param warnings one sentence for each probable mistake that is correct in some set-ups
+ * @param notes one sentence for each intended omission
  */
 @NullMarked
 public record Publication(
@@ -24,7 +26,9 @@ public record Publication(
         SortedMap<String, PublishedPorts.Address> ports,
         DnsRecords.Result dns,
         List<Announcement> announcements,
-        List<String> problems) {
+        List<String> problems,
+        List<String> warnings,
+        List<String> notes) {
     public String id() {
         return container.id();
     }
@@ -48,6 +52,6 @@ public record Publication(
 
     /** Returns the same publication, withheld for this reason. */
     public Publication withheld(String reason) {
-        return new Publication(container, Optional.of(reason), ports, dns, announcements, problems);
+        return new Publication(container, Optional.of(reason), ports, dns, announcements, problems, warnings, notes);
     }
 }

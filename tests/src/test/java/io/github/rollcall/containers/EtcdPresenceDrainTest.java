@@ -1,0 +1,140 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.aws.ScalingGroup;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.StrictAws;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** {@code --linger} and the lifecycle hooks of etcd-presence, with a real dockerd, etcd and lbmanager. */
+class EtcdPresenceDrainTest extends EtcdPresenceScene {
+    private final String path = "/lb-" + own;
+    private final MetadataServer metadata = closed(MetadataServer.of("i-1", "10.0.1.7"));
+    private final StrictAws aws = closed(StrictAws.inRealTime().withoutLimits());
+    private final ScalingGroup group = aws.group("web").terminationHook("drain", Duration.ofHours(1));
+    private final ScalingInstance scaling = group.instance("i-1").on(metadata);
+
+    @BeforeEach
+    void createTargetGroup() {
+        aws.targetGroup("api").healthyAfter(Duration.ZERO).deregistrationDelay(Duration.ofSeconds(1));
+    }
+
+    private InProcess tool(String... more) {
+        return etcdPresence("--all", "--label", own, "--announce", "--config-path", path)
+                .on(metadata)
+                .aws(aws.url())
+                .args(more);
+    }
+
+    private void labelled(String name) {
+        container(name, "-p", "80", "--label", own, "--label", "rollcall.announce=alb/us-east-1/api/multiple");
+    }
+
+    /** Applies the keys once, so that the test decides when the target group changes. */
+    private void reconcile() {
+        Run run = InProcess.script("LbManager")
+                .env("ETCDCTL_ENDPOINTS", etcd().url().toString())
+                .args("--endpoint-url", aws.url().toString(), "--config-path", path, "--once")
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+    }
+
+    @Test
+    void aStopDeletesTheKeysAndThenLingers() throws Exception {
+        labelled(web);
+        Path classes = folder.resolve("classes");
+        ToolRunner.Run run = closed(process(
+                        "--container",
+                        web,
+                        "--announce",
+                        "--config-path",
+                        path,
+                        "--instance-id",
+                        "i-1",
+                        "--linger",
+                        "1h")
+                .env("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + classes)
+                .start());
+        run.says("ready");
+
+        run.signal("TERM");
+        run.says("lingering");
+
+        assertThat(etcd().all(path + "/")).isEmpty();
+        assertThat(run.isAlive()).isTrue();
+        assertThat(Files.readAllLines(classes))
+                .anyMatch(line -> line.contains(".Handover "))
+                .noneMatch(line -> line.contains(" software.amazon."));
+    }
+
+    @Test
+    void aStopDoesNotLingerIfNothingWasPublished() {
+        Run run = closed(tool("--linger", "1h").start()).says("ready");
+
+        assertThat(run.signal("TERM").exit()).isZero();
+    }
+
+    @Test
+    void theHooksWaitForEveryContainer() {
+        group.launchHook("join", Duration.ofHours(1));
+        scaling.launch();
+        labelled(web);
+        labelled(db);
+        Run run = closed(tool("--launch-hook", "join", "--termination-hook", "drain", "--linger", "1s")
+                        .start())
+                .says("state=absent", 2);
+        assertThat(scaling.completions()).isEmpty();
+        reconcile();
+        await().until(() -> scaling.completions().size() == 1);
+
+        scaling.terminate();
+        run.says("state=\"in service\"", 4);
+        // A stop does not shorten the drain.
+        run.signal("TERM");
+        assertThat(etcd().all(path + "/")).isEmpty();
+        assertThat(scaling.completions()).hasSize(1);
+
+        reconcile();
+        assertThat(run.exit()).isZero();
+        assertThat(scaling.completions()).hasSize(2);
+        assertThat(run.err())
+                .containsSubsequence("drained members=2", "lingering")
+                .containsOnlyOnce("lingering");
+    }
+
+    @Test
+    void aRestartResumesTheDrainAndTheTimeoutEndsIt() {
+        scaling.launch();
+        labelled(web);
+        Run first = closed(tool("--termination-hook", "drain").start()).says("ready");
+        reconcile();
+        assertThat(first.signal("TERM").exit()).isZero();
+        scaling.terminate();
+        assertThat(scaling.completions()).isEmpty();
+
+        Run second = closed(
+                tool("--termination-hook", "drain", "--drain-timeout", "5s").start());
+
+        await().until(() -> scaling.completions().size() == 1);
+        assertThat(second.err()).contains("not drained after --drain-timeout");
+        assertThat(etcd().all(path + "/")).isEmpty();
+    }
+
+    @Test
+    void aDrainTimeoutNeedsAHook() {
+        Run run = tool("--drain-timeout", "1m").run();
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("--drain-timeout requires --termination-hook");
+    }
+}
