@@ -7,6 +7,10 @@
 #   docker compose up -d --scale api=3
 #   docker compose up -d --scale api=1
 #
+# After a change to this file, docker compose up stops all replicas together. To replace them without a gap, run:
+#
+#   ./deploy.sh api
+#
 # The instance's security group must allow the load balancer on Docker's random ports, 32768 to 60999.
 services:
   api:
@@ -17,7 +21,8 @@ services:
     labels:
       rollcall.80.announce: alb/us-east-1/api/multiple
     # A replica is announced only while this check succeeds. Its DNS name is api.svc.example.com.
+    # deploy.sh creates /dev/shm/draining to withdraw a replica that still serves requests.
     healthcheck:
-      test: ["CMD", "wget", "-q", "-O", "/dev/null", "http://127.0.0.1/"]
-      interval: 5s
+      test: test ! -e /dev/shm/draining && wget -q -O /dev/null http://127.0.0.1/
+      interval: 2s
     restart: unless-stopped

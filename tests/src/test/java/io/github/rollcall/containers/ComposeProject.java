@@ -1,0 +1,89 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A project of the real Docker Compose that runs examples/compose/compose.yaml, with busybox in place of nginx. */
+final class ComposeProject {
+    private static final String MISSING = "docker-compose is not installed: run tests/servers docker-compose";
+    private static final Path EXAMPLE = ToolRunner.root().resolve("examples/compose");
+
+    private final DockerServer docker;
+    private final String name;
+    private final Path folder;
+
+    ComposeProject(DockerServer docker, String name, Path parent) throws IOException {
+        this.docker = docker;
+        this.name = name;
+        folder = Files.createDirectories(parent.resolve(name));
+        Path plugins = Files.createDirectories(folder.resolve("config/cli-plugins"));
+        Files.createSymbolicLink(plugins.resolve("docker-compose"), program().orElseThrow());
+    }
+
+    /** Skips the test if Compose is missing, and fails it on a CI server. */
+    static void mustBeThere() {
+        if (!"true".equals(System.getenv("CI"))) {
+            assumeTrue(program().isPresent(), MISSING);
+        }
+        assertTrue(program().isPresent(), MISSING);
+    }
+
+    private static Optional<Path> program() {
+        return Stream.concat(
+                        Stream.of(Servers.cache().resolve("conda/docker-compose/bin")),
+                        Stream.of(System.getenv("PATH").split(":", -1)).map(Path::of))
+                .map(folder -> folder.resolve("docker-compose"))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /** Gives the example's image a new content: a web server that returns this text, or an error if the text is empty. */
+    static void buildImage(DockerServer docker, Path parent, String text) throws IOException {
+        Path root = Files.createTempDirectory(parent, "image");
+        Path bin = Files.createDirectories(root.resolve("bin"));
+        for (String command : List.of("httpd", "wget", "touch", "sleep")) {
+            Files.createSymbolicLink(bin.resolve(command), Path.of("busybox"));
+        }
+        if (!text.isEmpty()) {
+            Files.writeString(root.resolve("index.html"), text + "\n");
+        }
+        docker.importImage(root, "nginx:stable-alpine", "CMD trap exit TERM; httpd -f & wait");
+    }
+
+    /** Runs {@code docker compose}, expects success, and returns its output. */
+    String compose(String... args) {
+        ToolRunner.Run run = inProject(ToolRunner.command("sh", "-c", "docker compose \"$@\"", "sh")
+                        .args(args))
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        return run.out().strip();
+    }
+
+    /** Returns examples/compose/deploy.sh for this project. */
+    ToolRunner deploy(String service) {
+        return inProject(ToolRunner.command(EXAMPLE.resolve("deploy.sh").toString(), service));
+    }
+
+    private ToolRunner inProject(ToolRunner command) {
+        return command.env("PATH", DockerServer.path())
+                .env("DOCKER_HOST", docker.host())
+                .env("DOCKER_CONFIG", folder.resolve("config").toString())
+                .env("COMPOSE_FILE", EXAMPLE.resolve("compose.yaml").toString())
+                .env("COMPOSE_PROJECT_NAME", name);
+    }
+
+    void down() {
+        compose("down", "--remove-orphans", "--timeout", "0");
+    }
+}
