@@ -15,9 +15,11 @@
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
 //DEPS net.java.dev.jna:jna
 
+import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.containers.DiscoveryOptions;
 import io.github.rollcall.containers.DockerContainers;
 import io.github.rollcall.containers.DrainOptions;
+import io.github.rollcall.containers.EtcdPresenceCheck;
 import io.github.rollcall.containers.EtcdPresenceService;
 import io.github.rollcall.containers.PresenceOptions;
 import io.github.rollcall.ec2.IdentityOptions;
@@ -38,12 +40,13 @@ import picocli.CommandLine.Option;
                     + " under a lease. The keys are deleted when the container stops, and they expire if this tool or its host dies."
         },
         exitCodeList = {
-            "0:stopped by a signal, and all keys were deleted",
+            "0:stopped by a signal, and all keys were deleted; or --check found no failure",
             "64:unknown option or malformed value",
+            "69:with --check, Docker, etcd or AWS is unreachable",
             "70:internal error",
             "75:etcd did not confirm the deletion within --stop-timeout; the keys expire",
-            "77:etcd, Docker or the metadata service refused access at the start",
-            "78:invalid configuration, such as an unreadable certificate or an unknown host address"
+            "77:etcd, Docker or the metadata service refused access at the start; with --check, also AWS",
+            "78:invalid configuration, such as an unreadable certificate or an unknown host address; with --check, also a bad label"
         },
         footer = {
             "  etcd-presence --all --announce --dns svc.example.com",
@@ -75,15 +78,20 @@ class EtcdPresence extends Tool {
     @Mixin
     private MonitoringOptions monitoring;
 
+    @Mixin
+    private CheckOptions.WithJson check;
+
     public static void main(String... args) {
         Tool.main(new EtcdPresence(), args);
     }
 
     @Override
     public Integer call() {
-        DockerContainers docker = new DockerContainers(dockerHost, environment(), Duration.ofSeconds(10));
+        if (check.isRequested()) {
+            return new EtcdPresenceCheck(this::docker, etcd, presence, discovery, identity, drain).run(check);
+        }
         return new EtcdPresenceService(
-                        docker,
+                        docker(),
                         etcd.connect(Duration.ofSeconds(5)),
                         presence,
                         discovery,
@@ -92,6 +100,10 @@ class EtcdPresence extends Tool {
                         monitoring.monitoring(),
                         stopOnSignals())
                 .run();
+    }
+
+    private DockerContainers docker() {
+        return new DockerContainers(dockerHost, environment(), Duration.ofSeconds(10));
     }
 }
 

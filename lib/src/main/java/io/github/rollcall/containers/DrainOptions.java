@@ -63,4 +63,12 @@ public final class DrainOptions extends OptionGroup {
         return new Draining(
                 lifecycle, clients, hooks.hasLaunchHook(), linger, timeout == null ? DEFAULT_TIMEOUT : timeout, ttl);
     }
+
+    LeaveOptions leave() {
+        return leave;
+    }
+
+    HookOptions hooks() {
+        return hooks;
+    }
 }

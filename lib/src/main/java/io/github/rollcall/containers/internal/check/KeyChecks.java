@@ -1,0 +1,85 @@
+package io.github.rollcall.containers.internal.check;
+
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.containers.internal.publish.AnnouncementJournal;
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Host;
+import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.internal.check.EtcdChecks;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks the access to every prefix that the daemon uses. Other programs watch these prefixes, so no probe causes an event. */
+@NullMarked
+public final class KeyChecks {
+    private KeyChecks() {}
+
+    /** Adds the rows for reading and writing below a prefix. The read is of one key, because a prefix can hold a whole fleet's keys. */
+    public static void access(Checklist list, Fact<EtcdConnection> etcd, String prefix) {
+        list.add("etcd read " + prefix, etcd, connection -> read(connection, prefix));
+        EtcdChecks.writeUnobserved(list, etcd, prefix);
+    }
+
+    /** Adds the rows for the journal of this instance. The daemon works without a journal that it may not read. */
+    public static void journal(Checklist list, Fact<EtcdConnection> etcd, Fact<Host> host) {
+        record Inputs(EtcdConnection etcd, String prefix) {}
+        Fact<Inputs> inputs = etcd.and(
+                host,
+                (connection, known) -> new Inputs(
+                        connection,
+                        AnnouncementJournal.ROOT + known.instanceId().orElseThrow() + "/"));
+        list.group("etcd journal", inputs, (rows, known) -> {
+            Finding read = read(known.etcd(), known.prefix());
+            rows.report(
+                    "etcd read " + known.prefix(),
+                    read.orWarning("after a crash, the keys of stopped containers stay until they expire"));
+            if (!read.isFailed()) {
+                EtcdChecks.writeUnobserved(rows, etcd, known.prefix());
+            }
+        });
+    }
+
+    /** Adds the rows for each load balancer that a container names. An etcd user may be limited to these. */
+    public static void announcements(Checklist list, Fact<EtcdConnection> etcd, Fact<List<Publication>> publications) {
+        list.group("etcd announcements", publications, (rows, all) -> {
+            List<Announcement> announcements =
+                    all.stream().flatMap(one -> one.announcements().stream()).toList();
+            if (announcements.isEmpty()) {
+                rows.report(
+                        "etcd announcements",
+                        Finding.notChecked(
+                                "no running container has a valid target",
+                                "repeat the check while the containers run"));
+            }
+            announcements.stream()
+                    .map(Announcement::balancerPrefix)
+                    .distinct()
+                    .sorted()
+                    .forEach(prefix -> rows.add("etcd read " + prefix, etcd, connection -> read(connection, prefix)
+                            .orWarning("a switch in class single may go unnoticed")));
+            announcements.stream()
+                    .map(one -> one.path().key(one.member().balancer() + "/"))
+                    .distinct()
+                    .sorted()
+                    .forEach(prefix -> access(rows, etcd, prefix));
+        });
+    }
+
+    private static Finding read(EtcdConnection etcd, String prefix) {
+        try {
+            var unused = etcd.get(prefix);
+            return Finding.ok("etcd authorized a read");
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED) {
+                throw e;
+            }
+            return Finding.failed(
+                    e.exit(), e.problem(), "etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix);
+        }
+    }
+}
