@@ -36,6 +36,10 @@ final class CannedAnswers implements AutoCloseable {
             exchange.getResponseBody().flush();
             return;
         }
+        if (path.startsWith("/bucket")) {
+            answerAsS3(exchange);
+            return;
+        }
         try (exchange) {
             String form = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             String action = form.replaceFirst("(?:.*&)?Action=(\\w+).*", "$1");
@@ -48,6 +52,27 @@ final class CannedAnswers implements AutoCloseable {
             exchange.getResponseHeaders().set("Content-Type", form.isEmpty() ? "application/json" : "text/xml");
             exchange.getResponseHeaders().set("X-Etcd-Cluster-Id", "1");
             exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    /** The bucket accepts every write. It lists one slot, and has only the status of one job. */
+    private void answerAsS3(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().set("x-amz-request-id", "1");
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            if (!exchange.getRequestMethod().equals("GET")) {
+                exchange.sendResponseHeaders(200, -1);
+                return;
+            }
+            String key = exchange.getRequestURI().getQuery() != null
+                    ? "ListObjectsV2"
+                    : exchange.getRequestURI().getPath();
+            String found = answers.getProperty(key);
+            byte[] body =
+                    (found != null ? found : "<Error><Code>NoSuchKey</Code></Error>").getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(found != null ? 200 : 404, body.length);
             exchange.getResponseBody().write(body);
         }
     }

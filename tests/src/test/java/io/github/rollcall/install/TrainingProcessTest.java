@@ -32,7 +32,7 @@ public class TrainingProcessTest {
                 "etcd-presence    | jetcd.kv.TxnResponse            | : ready",
                 "lbmanager        | jetcd.kv.GetResponse;RegisterInstancesWithLoadBalancerResponse;RegisterTargetsResponse | : ready",
                 "elb-presence     | DeregisterTargetsResponse       | ''",
-                "clustercron      | jetcd.kv.TxnResponse;JobReport;AwsBasicCredentials  | claimed the slot;exit 0",
+                "clustercron      | jetcd.kv.TxnResponse;JobReport;Sweep;AwsBasicCredentials | claimed the slot;exit 0",
             })
     void aToolDoesWhatItIsTrainedForWithTheModulesOfABundle(
             String tool, String classes, String output, @TempDir Path folder) throws Exception {

@@ -57,6 +57,7 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                         List.of(
                                 "-v --slot 1h --job one --no-overlap --keep-output --ping http://" + ANSWERS + "/ping"
                                         + etcd + aws + " elb web /bin/true",
+                                "-v --store s3://bucket --slot 1h --job two" + aws + " asg self /bin/true",
                                 "jobs" + etcd));
             case "lbmanager" ->
                 usually(
