@@ -12,7 +12,9 @@
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.clustercron.ClusterCronService;
+import io.github.rollcall.clustercron.CronCheck;
 import io.github.rollcall.clustercron.CronOptions;
 import io.github.rollcall.clustercron.HealthCache;
 import io.github.rollcall.clustercron.JobCommands;
@@ -82,6 +84,9 @@ class ClusterCron extends Tool {
     private boolean explain;
 
     @Mixin
+    private CheckOptions.WithJson checking;
+
+    @Mixin
     private IdentityOptions identity;
 
     @Mixin
@@ -117,6 +122,12 @@ class ClusterCron extends Tool {
     @Override
     public Integer call() {
         AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
+        JobStorage storage = store.storage(() -> etcd.connect(Duration.ofSeconds(2)), () -> clients);
+        if (checking.isRequested()) {
+            return new CronCheck(job, storage, identity, etcd)
+                    .withCache(caching)
+                    .run(checking, clients);
+        }
         Supplier<List<MemberHealth>> health = () -> job.health(clients, identity::instance);
         ClusterCronService service = new ClusterCronService(
                 job,
@@ -125,7 +136,7 @@ class ClusterCron extends Tool {
                         ? () -> new HealthCache(environment())
                                 .get(job.scopedCacheEntry(clients, identity::instance), health)
                         : health,
-                store.storage(() -> etcd.connect(Duration.ofSeconds(2)), () -> clients),
+                storage,
                 stopOnSignals());
         if (syslog) {
             Log.toSyslog("clustercron");

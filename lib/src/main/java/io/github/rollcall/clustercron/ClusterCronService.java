@@ -11,7 +11,6 @@ import io.github.rollcall.clustercron.internal.election.Elector;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
 import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.RunResult;
-import io.github.rollcall.clustercron.internal.s3.S3Location;
 import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.clustercron.internal.slot.SlotLength;
 import io.github.rollcall.clustercron.internal.store.CoordinatedRun;
@@ -84,7 +83,7 @@ public final class ClusterCronService {
             JobStorage storage,
             Shutdown shutdown) {
         options.check();
-        checkStore(options, storage);
+        storage.checkUseBy(options);
         this.options = options;
         this.identity = identity;
         this.storage = storage;
@@ -94,18 +93,6 @@ public final class ClusterCronService {
         slot = options.slotAt(start);
         listener = options.listener();
         command = new CommandRunner(options.commandSettings(), slot, shutdown);
-    }
-
-    /** Finds the mistakes on every node, although only the master opens the store. */
-    private static void checkStore(CronOptions options, JobStorage storage) {
-        if (options.usesStore()) {
-            Optional<S3Location> s3 = storage.s3();
-            if (s3.isPresent() && options.noOverlap) {
-                throw s3.get().noLocks();
-            }
-        } else if (storage.isSetByOption()) {
-            throw new RollcallException(ExitCode.USAGE, "--store requires --job or --slot");
-        }
     }
 
     /**
@@ -181,7 +168,9 @@ public final class ClusterCronService {
 
     /** Only errors are logged by default, and a month without a run must not go unnoticed. */
     private void warnAboutSlot() {
-        options.slotLength().flatMap(SlotLength::warning).ifPresent(log::error);
+        if (options.slotLength().isPresent() && options.slotLength().get().isAboutAMonth()) {
+            log.error(SlotLength.MONTH_PROBLEM + "; " + SlotLength.MONTH_REMEDY);
+        }
     }
 
     private int runAsMaster(String instance) {

@@ -293,21 +293,38 @@ public final class CronOptions extends OptionGroup {
                 : Optional.of(UNNAMED_HISTORY.plus(slot.longest().multipliedBy(2)));
     }
 
-    /** Returns the listener for the ping. Without a command there is no result to report, and the variable is ignored. */
+    /** Returns the listener for the ping. */
     RunListener listener() {
-        if (!hasPing() || command().isEmpty()) {
-            return RunListener.NONE;
-        }
-        if (ping != null) {
-            return new Ping(PingUrl.parse("--ping", ping), environment());
-        }
         try {
-            return new Ping(PingUrl.parse(PING_VARIABLE, environment().getOrDefault(PING_VARIABLE, "")), environment());
+            Optional<PingUrl> url = pingUrl();
+            return url.isPresent() ? new Ping(url.get(), environment()) : RunListener.NONE;
         } catch (RollcallException malformed) {
+            if (hasPingOption()) {
+                throw malformed;
+            }
             // The variable applies to a whole crontab, so a mistake in it must not stop every job.
             Log.of("ping").error(malformed.getMessage() + "; no ping is sent");
             return RunListener.NONE;
         }
+    }
+
+    /** Parses the URL of the ping. Without a command there is no result to report, and the variable is ignored. */
+    Optional<PingUrl> pingUrl() {
+        if (!hasPing() || command().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ping != null
+                        ? PingUrl.parse("--ping", ping)
+                        : PingUrl.parse(PING_VARIABLE, environment().getOrDefault(PING_VARIABLE, "")));
+    }
+
+    boolean hasPingOption() {
+        return ping != null;
+    }
+
+    Map<String, String> variables() {
+        return environment();
     }
 
     private boolean hasPing() {

@@ -7,6 +7,7 @@ import io.github.rollcall.clustercron.internal.s3.S3Location;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -43,7 +44,19 @@ public final class JobStorage implements AutoCloseable {
         });
     }
 
-    boolean isSetByOption() {
+    /** Rejects options that do not fit this store. Every node does this, although only the master opens the store. */
+    void checkUseBy(CronOptions job) {
+        if (job.usesStore()) {
+            Optional<S3Location> location = s3();
+            if (location.isPresent() && job.noOverlap) {
+                throw location.get().noLocks();
+            }
+        } else if (isSetByOption()) {
+            throw new RollcallException(ExitCode.USAGE, "--store requires --job or --slot");
+        }
+    }
+
+    private boolean isSetByOption() {
         return source == Source.OPTION;
     }
 
@@ -63,7 +76,7 @@ public final class JobStorage implements AutoCloseable {
         return location.isPresent() ? new S3JobStore(aws.get(), location.get()) : new EtcdJobStore(etcd());
     }
 
-    EtcdConnection etcd() {
+    private EtcdConnection etcd() {
         if (connection == null) {
             connection = connector.get();
         }

@@ -3,12 +3,16 @@ package io.github.rollcall.clustercron.internal.slot;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Printable;
 import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The value of {@code --slot}: a fixed duration, or a number of calendar months. */
 @NullMarked
 public sealed interface SlotLength {
+    /** What is wrong with a length for which {@link #isAboutAMonth} is true. */
+    String MONTH_PROBLEM = "a --slot of 28 to 31 days does not follow the calendar, so a monthly job can skip a month";
+
+    String MONTH_REMEDY = "use --slot 1mo";
+
     /** Returns the length of the shortest slot. */
     Duration shortest();
 
@@ -64,16 +68,11 @@ public sealed interface SlotLength {
         }
     }
 
-    /** Returns a warning if this is a fixed length that was probably meant as a month. */
-    default Optional<String> warning() {
-        boolean isAboutAMonth = this instanceof Fixed
+    /** Returns true if this is a fixed length that was probably meant as a month. */
+    default boolean isAboutAMonth() {
+        return this instanceof Fixed
                 && shortest().compareTo(Duration.ofDays(28)) >= 0
                 && shortest().compareTo(Duration.ofDays(31)) <= 0;
-        return isAboutAMonth
-                ? Optional.of(
-                        "a --slot of 28 to 31 days does not follow the calendar, so a monthly job can skip a month;"
-                                + " use --slot 1mo")
-                : Optional.empty();
     }
 
     /**

@@ -1,0 +1,103 @@
+package io.github.rollcall.clustercron;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.check.AwsChecks;
+import io.github.rollcall.check.CheckOptions;
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.clustercron.internal.cache.CacheSettings;
+import io.github.rollcall.clustercron.internal.check.JobCommandCheck;
+import io.github.rollcall.clustercron.internal.check.MemberChecks;
+import io.github.rollcall.clustercron.internal.check.TimeZoneCheck;
+import io.github.rollcall.clustercron.internal.etcd.EtcdStoreChecks;
+import io.github.rollcall.clustercron.internal.s3.S3StoreChecks;
+import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.slot.SlotLength;
+import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.ec2.internal.check.MetadataChecks;
+import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcd.internal.check.EtcdChecks;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Tests what a job's command line needs, for {@code --check}. It runs no job, claims no slot and sends no ping. */
+@NullMarked
+public final class CronCheck {
+    private final CronOptions job;
+    private final JobStorage storage;
+    private final IdentityOptions identity;
+    private final EtcdOptions etcd;
+    private boolean usesCache;
+
+    /**
+     * Creates the check.
+     *
+     * @throws RollcallException with {@link ExitCode#USAGE} if the options are invalid
+     */
+    public CronCheck(CronOptions job, JobStorage storage, IdentityOptions identity, EtcdOptions etcd) {
+        job.check();
+        storage.checkUseBy(job);
+        this.job = job;
+        this.storage = storage;
+        this.identity = identity;
+        this.etcd = etcd;
+    }
+
+    /** Also checks {@code clustercron.ini} if the job uses the cache. Returns this object. */
+    public CronCheck withCache(boolean isUsed) {
+        usesCache = isUsed;
+        return this;
+    }
+
+    /** Prints the report on stdout, and returns the exit code. */
+    public int run(CheckOptions options, AwsClients clients) {
+        Optional<Slot> slot = job.slotAt(Instant.now());
+        Optional<Finding> ping = ping();
+        return Checklist.run(options, list -> {
+            Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
+            Fact<AwsClients> aws = AwsChecks.account(list, clients);
+            MemberChecks.add(list, aws, self, job.fleet(), job.spread);
+            if (!job.command().isEmpty()) {
+                String path = job.variables().getOrDefault("PATH", "/bin:/usr/bin");
+                list.add("command", () -> JobCommandCheck.of(job.command().get(0), path));
+            }
+            if (job.usesStore()) {
+                storage.s3()
+                        .ifPresentOrElse(
+                                location -> S3StoreChecks.add(list, aws, location, job.job()),
+                                () -> EtcdStoreChecks.add(list, EtcdChecks.cluster(list, etcd), job.plan(slot)));
+            }
+            job.slotLength().ifPresent(length -> addSlot(list, length));
+            if (usesCache) {
+                list.add(
+                        "clustercron.ini",
+                        () -> Finding.ok("the settings are valid; the cache is "
+                                + CacheSettings.read(job.variables()).file()));
+            }
+            ping.ifPresent(finding -> list.report("ping", finding));
+        });
+    }
+
+    private void addSlot(Checklist list, SlotLength length) {
+        list.add("time zone", () -> TimeZoneCheck.of(length, job.zone(), job.variables()));
+        if (length.isAboutAMonth()) {
+            list.report("slot", Finding.warning(SlotLength.MONTH_PROBLEM, SlotLength.MONTH_REMEDY));
+        }
+    }
+
+    private Optional<Finding> ping() {
+        try {
+            return job.pingUrl().map(url -> Finding.notChecked("the URL is valid, but a request would count as a run"));
+        } catch (RollcallException malformed) {
+            if (job.hasPingOption()) {
+                throw malformed;
+            }
+            return Optional.of(Finding.failed(malformed).orWarning("no ping is sent"));
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.github.rollcall.clustercron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.CheckProof;
+import io.github.rollcall.harness.CheckReport;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.IamPolicy;
+import io.github.rollcall.harness.IamProxy;
+import io.github.rollcall.harness.IamRequest;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.S3Proxy;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+
+/** {@code clustercron --check}. */
+class CronCheckTest {
+    private final Moto moto = Moto.shared();
+    private final Workers group = Workers.shared();
+    private final S3Proxy s3 = S3Proxy.before(moto);
+    private final IamProxy iam = IamProxy.before(s3.url());
+    private final String bucket = Moto.name("jobs");
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        iam.close();
+        s3.close();
+    }
+
+    private InProcess check(String instance, String options) {
+        return Workers.on(instance, iam.url()).args("--check", "--json").args(options.split(" "));
+    }
+
+    private InProcess withS3() {
+        S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
+        return check(group.master(), "--store s3://" + bucket + "/cron --job report --slot 438000h asg self touch")
+                .args(folder.resolve("ran").toString());
+    }
+
+    private Object objects() {
+        return S3StoreTest.S3.listObjectsV2(request -> request.bucket(bucket)).contents();
+    }
+
+    @Test
+    void everyActionOfTheGroupAndS3PoliciesIsTested() {
+        IamPolicy policy = IamPolicy.of("clustercron-asg", "clustercron-s3")
+                .with("BUCKET", bucket)
+                .with("PREFIX", "cron");
+        InProcess check = withS3();
+
+        new CheckProof(iam, policy, this::objects).verify(check);
+
+        assertThat(iam.requests()).filteredOn(IamRequest::isWrite).isNotEmpty().allMatch(request -> request.resource()
+                .contains("/cron/check/"));
+        assertThat(folder.resolve("ran")).doesNotExist();
+
+        // The slot is still free, and the policy is enough for a real run.
+        InProcess.Run run = Workers.on(group.master(), iam.url())
+                .args("-v", "--store", "s3://" + bucket + "/cron", "--job=report", "--slot=438000h", "--keep-output")
+                .args("asg", "self", "echo", "sent")
+                .run();
+        assertThat(run.exit()).isZero();
+        assertThat(run.err()).doesNotContain("warning");
+    }
+
+    @Test
+    void everyActionOfTheLoadBalancerPolicyIsTested() {
+        String id = moto.instance().instanceId();
+        String web = moto.classic();
+        String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        moto.elbv2.registerTargets(r -> r.targetGroupArn(moto.arn(api)).targets(t -> t.id(id)));
+
+        new CheckProof(iam, IamPolicy.of("clustercron"), () -> List.of(moto.members(web), moto.targets(api)))
+                .verify(check(id, "elb " + web), check(id, "alb " + api));
+
+        assertThat(iam.requests()).noneMatch(IamRequest::isWrite);
+    }
+
+    @Test
+    void aStoreThatIgnoresConditionsFails() {
+        s3.on("PUT .*", Collections.nCopies(10, S3Proxy.Fault.IGNORE_CONDITION).toArray(S3Proxy.Fault[]::new));
+
+        CheckReport report = CheckReport.of(withS3().run());
+
+        assertThat(report.exit()).isEqualTo(78);
+        assertThat(report.with("failed")).singleElement().asString().contains("jobs could run twice");
+    }
+
+    @Test
+    void everyProblemIsReportedInOneRun() {
+        CheckReport report = CheckReport.of(check(
+                        "i-0123",
+                        "--store s3://no-such-bucket --slot 30d --ping http://127.0.0.1:9/a asg " + group.name()
+                                + " no-such-command")
+                .env("TZ", "CET-1")
+                .run());
+
+        assertThat(report.exit()).isEqualTo(78);
+        assertThat(report.with("failed"))
+                .extracting(CheckReport.Row::check)
+                .contains("membership", "command", "S3 list");
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).contains("time zone", "slot");
+        assertThat(report.with("not checked"))
+                .extracting(CheckReport.Row::check)
+                .contains("ping", "S3 conditional writes");
+    }
+
+    @Test
+    void withEtcdItChangesNothingAndKnowsALimitedRole() {
+        try (EtcdServer etcd = EtcdServer.start()) {
+            etcd.put("/clustercron/.jobs/report/paused", "{}");
+            String line = "--endpoints " + etcd.url() + " --job report --slot 1h asg self true";
+
+            CheckReport paused = CheckReport.of(check(group.other(), line).run());
+            assertThat(paused.exit()).as("%s", paused).isZero();
+            assertThat(paused.row("pause").detail()).contains("is paused");
+            assertThat(paused.row("etcd write /clustercron/report/").result()).isEqualTo("ok");
+            assertThat(etcd.all("/")).containsOnlyKeys("/clustercron/.jobs/report/paused");
+
+            etcd.addUser("cron", "password", "/clustercron/report/");
+            etcd.enableAuth("secret");
+            CheckReport limited = CheckReport.of(check(group.other(), line)
+                    .env("ETCDCTL_USER", "cron:password")
+                    .run());
+            assertThat(limited.exit()).as("%s", limited).isZero();
+            assertThat(limited.row("pause").detail()).contains("records no history");
+            assertThat(check(group.other(), "--no-overlap " + line)
+                            .env("ETCDCTL_USER", "cron:password")
+                            .run()
+                            .exit())
+                    .isEqualTo(77);
+        }
+    }
+}
