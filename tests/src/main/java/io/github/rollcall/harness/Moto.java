@@ -62,21 +62,12 @@ public final class Moto implements AutoCloseable {
     }
 
     /** One of its own. */
-    public static Moto start() {
-        return start("inf");
-    }
-
-    /** One that checks IAM policies after the first {@code calls} calls, which set the scene. */
-    public static Moto enforcingIamAfter(int calls) {
-        return start(String.valueOf(calls));
-    }
-
-    private static synchronized Moto start(String callsWithoutIam) {
+    public static synchronized Moto start() {
         if (processes == null) {
             processes = MotoProcess.start();
         }
         int port = Servers.freePort();
-        return new Moto(processes.server(port, callsWithoutIam), URI.create("http://127.0.0.1:" + port));
+        return new Moto(processes.server(port, "inf"), URI.create("http://127.0.0.1:" + port));
     }
 
     /** One that somebody else has started, and ends. */
