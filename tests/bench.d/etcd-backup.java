@@ -37,10 +37,12 @@ class EtcdBackupBench {
     private static final String THEIRS = "etcdctl and aws s3 cp";
     private static final int VALUE_BYTES = 100_000;
 
+    /** Both methods check the structure of the database before the upload. */
     private static final String SAVE =
             """
             set -eu
             "$ETCDCTL" --endpoints "$1" snapshot save "$2/snapshot.db"
+            "$ETCDCTL" snapshot status "$2/snapshot.db"
             aws s3 cp --quiet --sse AES256 "$2/snapshot.db" s3://bench/theirs/snapshot.db
             rm "$2/snapshot.db"
             """;
