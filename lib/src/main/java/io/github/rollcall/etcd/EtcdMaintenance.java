@@ -17,6 +17,7 @@ import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.github.rollcall.etcd.internal.alarm.AlarmNames;
+import io.github.rollcall.etcd.internal.stream.ReadAhead;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -24,13 +25,12 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -168,15 +168,14 @@ public final class EtcdMaintenance implements AutoCloseable {
      */
     public void snapshot(OutputStream out) throws IOException {
         long start = System.nanoTime();
-        CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS).withExecutor(Runnable::run);
         ClientCall<SnapshotRequest, SnapshotResponse> call =
                 endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
         try {
-            Iterator<SnapshotResponse> chunks =
-                    ClientCalls.blockingServerStreamingCall(call, SnapshotRequest.getDefaultInstance());
+            ReadAhead<SnapshotResponse> chunks = new ReadAhead<>(call, SnapshotRequest.getDefaultInstance());
             // The digest follows the chunk that reports no remaining bytes, so read to the end of the stream.
-            while (chunks.hasNext()) {
-                chunks.next().getBlob().writeTo(out);
+            for (Optional<SnapshotResponse> chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
+                chunk.get().getBlob().writeTo(out);
             }
         } catch (StatusRuntimeException e) {
             throw failure(e, Duration.ofNanos(System.nanoTime() - start));

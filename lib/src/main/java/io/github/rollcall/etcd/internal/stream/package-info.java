@@ -1,0 +1,2 @@
+/** Reads long streams of responses from etcd. */
+package io.github.rollcall.etcd.internal.stream;
