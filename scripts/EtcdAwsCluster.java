@@ -14,6 +14,7 @@
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -28,12 +29,14 @@ import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.upkeep.BackupSource;
+import io.github.rollcall.etcdcluster.upkeep.SetUpCheck;
 import io.github.rollcall.etcdcluster.upkeep.WatchOptions;
 import io.github.rollcall.etcdcluster.upkeep.WatchService;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
 import io.github.rollcall.tool.Tool;
@@ -104,10 +107,12 @@ class EtcdAwsCluster extends Tool {
         private boolean watch;
     }
 
-    @Option(names = "--json", description = "With --list-backups or --verify-backup, print JSON instead of a table.")
+    @Option(names = "--json", description = "With --list-backups, --verify-backup or --check, print JSON.")
     private boolean json;
 
-    @Option(names = "--dry-run", description = "Log what would be done, without changing anything or waiting.")
+    @Option(
+            names = "--dry-run",
+            description = "Log what would be done, without changing anything or waiting. It does not test permissions.")
     private boolean dryRun;
 
     @Option(
@@ -115,6 +120,9 @@ class EtcdAwsCluster extends Tool {
             paramLabel = "DURATION",
             description = "How long to wait for other nodes and retry temporary failures (default: 1m).")
     private Duration wait = Duration.ofMinutes(1);
+
+    @Mixin
+    private CheckOptions check;
 
     @Mixin
     private ClusterOptions cluster;
@@ -155,8 +163,8 @@ class EtcdAwsCluster extends Tool {
     public Integer call() {
         check(!mode.client || cluster.group() != null, "--client requires --asg");
         check(
-                !json || mode.listBackups || mode.verifyBackup != null,
-                "--json requires --list-backups or --verify-backup");
+                !json || mode.listBackups || mode.verifyBackup != null || check.isRequested(),
+                "--json requires --list-backups, --verify-backup or --check");
         for (String mixin : List.of("watch", "leave", "hooks", "monitoring")) {
             for (var option : spec.mixins().get(mixin).options()) {
                 boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption(option.longestName());
@@ -170,13 +178,21 @@ class EtcdAwsCluster extends Tool {
                     .map(option -> option.longestName())
                     .toList());
         }
+        check(store.isPresent() || !mode.backup, "--backup requires --backup-url");
+        check(store.isPresent() || !mode.listBackups, "--list-backups requires --backup-url");
+        check(store.isPresent() || mode.verifyBackup == null, "--verify-backup requires --backup-url");
+        Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
+        if (check.isRequested()) {
+            return checkSetUp(what, clients);
+        }
+        if (dryRun) {
+            Log.of(name()).info("--dry-run does not test permissions; use --check for that");
+        }
         if (mode.backup || mode.listBackups) {
-            check(store.isPresent(), (mode.backup ? "--backup" : "--list-backups") + " requires --backup-url");
             return useBackups(
                     backups.service(store.get(), etcd, clients, cluster.group()).forOneRun(), clients);
         }
         if (mode.verifyBackup != null) {
-            check(store.isPresent(), "--verify-backup requires --backup-url");
             return verify(backups.service(store.get(), etcd));
         }
         boolean isProxy = cluster.isProxy() && !mode.leave && !mode.promote && !mode.watch;
@@ -185,7 +201,6 @@ class EtcdAwsCluster extends Tool {
         if (mode.watch) {
             return watch(service, store.map(s -> backups.service(s, etcd, clients, cluster.group())), clients);
         }
-        Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
         if (dryRun) {
             return service.dryRun(what, store.orElse(null));
         }
@@ -197,14 +212,34 @@ class EtcdAwsCluster extends Tool {
         return ExitCode.OK;
     }
 
-    private int useBackups(BackupService service, AwsClients clients) {
-        Shutdown shutdown = stopOnSignals();
-        BackupCommands commands = new BackupCommands(service, dryRun ? Duration.ZERO : wait, shutdown);
-        BackupSource source = new BackupSource(
+    private int checkSetUp(Mode what, AwsClients clients) {
+        Shutdown never = Shutdown.byCode();
+        SetUpCheck setUp =
+                new SetUpCheck(check, cluster, etcd, backups, identity, clients, me -> service(me, clients, never));
+        if (mode.watch) {
+            return setUp.watch(watch, leave, hooks);
+        }
+        if (mode.backup) {
+            return setUp.backup(source(clients, never));
+        }
+        if (mode.verifyBackup != null) {
+            return setUp.verifyBackup(mode.verifyBackup);
+        }
+        return mode.listBackups ? setUp.listBackups() : setUp.run(what, output);
+    }
+
+    private BackupSource source(AwsClients clients, Shutdown shutdown) {
+        return new BackupSource(
                 cluster,
                 etcd,
                 environment(),
                 () -> service(cluster.group() == null ? identity.instance() : null, clients, shutdown));
+    }
+
+    private int useBackups(BackupService service, AwsClients clients) {
+        Shutdown shutdown = stopOnSignals();
+        BackupCommands commands = new BackupCommands(service, dryRun ? Duration.ZERO : wait, shutdown);
+        BackupSource source = source(clients, shutdown);
         if (json) {
             commands.printJson();
         } else if (mode.listBackups) {

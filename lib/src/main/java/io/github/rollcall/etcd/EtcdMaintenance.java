@@ -3,6 +3,8 @@ package io.github.rollcall.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmType;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthRoleListRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -132,6 +134,11 @@ public final class EtcdMaintenance implements AutoCloseable {
                         .toList());
     }
 
+    /** Lists the roles, which changes nothing. Like a snapshot or a change of members, it needs the root role. */
+    public void checkRootRole() {
+        call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance(), timeout);
+    }
+
     /** Returns the names of the cluster's active alarms, {@code NOSPACE} or {@code CORRUPT}. */
     public Set<String> alarms() {
         return call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance(), timeout)
@@ -168,7 +175,9 @@ public final class EtcdMaintenance implements AutoCloseable {
      */
     public void snapshot(OutputStream out) throws IOException {
         long start = System.nanoTime();
-        CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS).withExecutor(Runnable::run);
+        CallOptions limited = CallOptions.DEFAULT
+                .withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .withExecutor(Runnable::run);
         ClientCall<SnapshotRequest, SnapshotResponse> call =
                 endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
         try {

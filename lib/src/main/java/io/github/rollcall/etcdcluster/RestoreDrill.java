@@ -5,6 +5,7 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
 import io.github.rollcall.etcdcluster.internal.drill.TemporaryEtcd;
 import io.github.rollcall.etcdcluster.internal.drill.Workspace;
 import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RestoreDrill {
-    /** The temporary etcd allocates two log files, and a member that shares the disk needs room for two more. */
-    private static final long RESERVE_BYTES = 256L << 20;
-
     /**
      * What etcd served from a backup.
      *
@@ -136,7 +134,7 @@ public final class RestoreDrill {
     }
 
     private Path folderFor(Backup backup) throws IOException {
-        long needed = 2 * backup.size() + RESERVE_BYTES;
+        long needed = SpaceNeeded.forDrill(backup.size());
         long free = Files.getFileStore(folder).getUsableSpace();
         if (free < needed) {
             throw new RollcallException(

@@ -144,6 +144,11 @@ public final class BackupOptions extends OptionGroup {
         return new SnapshotTaker(etcd, temporaryDirectory());
     }
 
+    /** Returns true if {@code --keep-all} was given. */
+    public boolean keepsAll() {
+        return keepAll;
+    }
+
     /** Returns the value of {@code --backup-temp-dir}, or its default. */
     public Path temporaryDirectory() {
         return tempDir != null ? tempDir : Path.of(variable("TMPDIR").orElse("/var/tmp"));

@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.etcdcluster.backup.internal.check.ProbedStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Stores backups as objects directly below a prefix of an S3 bucket. The client is created by the first call. Thread-safe. */
 @NullMarked
-final class S3BackupStore implements HistoryStore {
+final class S3BackupStore implements HistoryStore, ProbedStore {
     /** This user metadata marks the objects that Rollcall wrote. Retention deletes no others. */
     private static final String MARKER = "rollcall-backup";
 
@@ -64,6 +65,16 @@ final class S3BackupStore implements HistoryStore {
     @Override
     public String url() {
         return location.url();
+    }
+
+    @Override
+    public S3Bucket bucket() {
+        return bucket;
+    }
+
+    @Override
+    public String prefix() {
+        return location.prefix();
     }
 
     @Override

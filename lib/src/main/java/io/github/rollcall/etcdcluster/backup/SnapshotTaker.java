@@ -7,6 +7,7 @@ import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Snapshot.Quorum;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SnapshotDigest;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -31,9 +32,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SnapshotTaker {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    /** etcd often shares the disk and crashes if it is full. This leaves room for two of its log files. */
-    private static final long RESERVE_BYTES = 128L << 20;
 
     private final EtcdOptions etcd;
     private final Path directory;
@@ -154,11 +152,15 @@ final class SnapshotTaker {
             throw new RollcallException(ExitCode.CONFIG, "--backup-temp-dir " + directory + " is not a directory");
         }
         long free = Files.getFileStore(directory).getUsableSpace();
-        if (free < size + RESERVE_BYTES) {
+        if (free < SpaceNeeded.forCopy(size)) {
             throw new RollcallException(
                     ExitCode.CONFIG,
                     "%s has %s free, but the snapshot needs %s plus a reserve of %s; free some space or set --backup-temp-dir"
-                            .formatted(directory, Sizes.format(free), Sizes.format(size), Sizes.format(RESERVE_BYTES)));
+                            .formatted(
+                                    directory,
+                                    Sizes.format(free),
+                                    Sizes.format(size),
+                                    Sizes.format(SpaceNeeded.RESERVE)));
         }
     }
 }

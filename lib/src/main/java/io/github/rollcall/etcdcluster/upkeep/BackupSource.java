@@ -7,6 +7,7 @@ import io.github.rollcall.etcdcluster.MemberUpkeep;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -40,13 +41,19 @@ public final class BackupSource {
 
     /** Returns client URLs from the first of: {@code --endpoints}, {@code --asg}, the variables, and this instance's group. */
     public List<URI> members() {
+        return configured().orElseGet(() -> {
+            try (MemberUpkeep members = new MemberUpkeep(group.get())) {
+                return members.servingEndpoints();
+            }
+        });
+    }
+
+    /** Returns the endpoints of the option or the variables, or empty if the members are looked up in a group. */
+    Optional<List<URI>> configured() {
         boolean hasVariable = Stream.of("ETCDCTL_ENDPOINTS", "ETCD_HOST")
                 .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
-        if (!etcd.endpointsOfOption().isEmpty() || (hasVariable && cluster.group() == null)) {
-            return etcd.endpoints();
-        }
-        try (MemberUpkeep members = new MemberUpkeep(group.get())) {
-            return members.servingEndpoints();
-        }
+        return !etcd.endpointsOfOption().isEmpty() || (hasVariable && cluster.group() == null)
+                ? Optional.of(etcd.endpoints())
+                : Optional.empty();
     }
 }

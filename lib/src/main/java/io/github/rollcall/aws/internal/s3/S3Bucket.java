@@ -208,12 +208,15 @@ public final class S3Bucket {
         uploading(key, upload -> upload.file(content, metadata));
     }
 
-    /**
-     * Writes a small object with the requests of a large upload, and aborts another such upload. This tests every permission that
-     * {@link #upload} can need.
-     */
+    /** Begins a large upload, sends the text as a part, and aborts the upload. No object is created. */
     public void rehearseUpload(String key, String text) {
         uploading(key, upload -> upload.rehearse(text));
+    }
+
+    /** Aborts an upload that does not exist. If the request is authorized, S3 rejects it with {@code NoSuchUpload}. */
+    public void abortUnknownUpload(String key) {
+        call(s3 ->
+                s3.abortMultipartUpload(request -> request.bucket(name).key(key).uploadId("rollcall-check")));
     }
 
     /**

@@ -11,7 +11,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.NullMarked;
@@ -95,16 +94,31 @@ final class S3Upload {
         if (parts.size() <= 1) {
             return put(Body.of(content), request -> request.metadata(metadata));
         }
-        return inParts(
-                metadata,
-                Parts.timeout(content),
-                uploadId -> Parts.concurrently(parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i)))));
+        String uploadId = begin(metadata);
+        try {
+            List<CompletedPart> sent =
+                    Parts.concurrently(parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i))));
+            String etag = s3.completeMultipartUpload(request -> request.bucket(bucket)
+                            .key(key)
+                            .uploadId(uploadId)
+                            .multipartUpload(upload -> upload.parts(sent))
+                            .overrideConfiguration(Parts.timeout(content)))
+                    .eTag();
+            return S3Errors.required(etag, "ETag");
+        } catch (RuntimeException e) {
+            abort(uploadId);
+            throw e;
+        }
     }
 
-    /** Aborts one multipart upload and completes another, and fails if any request is refused. */
+    /** Sends one part of an upload that is then aborted, and returns the ETag of that part. */
     String rehearse(String text) {
-        abort(begin(Map.of()));
-        return inParts(Map.of(), null, uploadId -> List.of(part(uploadId, 1, Body.of(text))));
+        String uploadId = begin(Map.of());
+        try {
+            return part(uploadId, 1, Body.of(text)).eTag();
+        } finally {
+            abort(uploadId);
+        }
     }
 
     private String put(Body body, Consumer<PutObjectRequest.Builder> details) {
@@ -123,28 +137,8 @@ final class S3Upload {
             return S3Errors.required(s3.putObject(request, body.bytes()).eTag(), "ETag");
         } catch (SdkClientException e) {
             // Beginning a multipart upload needs the same permission and KMS key, and it follows a redirect.
-            askForReason(e, () -> abortQuietly(begin(Map.of())));
+            askForReason(e, () -> abort(begin(Map.of())));
             return S3Errors.required(s3.putObject(request, body.bytes()).eTag(), "ETag");
-        }
-    }
-
-    private String inParts(
-            Map<String, String> metadata,
-            @Nullable AwsRequestOverrideConfiguration timeout,
-            Function<String, List<CompletedPart>> send) {
-        String uploadId = begin(metadata);
-        try {
-            List<CompletedPart> parts = send.apply(uploadId);
-            String etag = s3.completeMultipartUpload(request -> request.bucket(bucket)
-                            .key(key)
-                            .uploadId(uploadId)
-                            .multipartUpload(upload -> upload.parts(parts))
-                            .overrideConfiguration(timeout))
-                    .eTag();
-            return S3Errors.required(etag, "ETag");
-        } catch (RuntimeException e) {
-            abortQuietly(uploadId);
-            throw e;
         }
     }
 
@@ -204,12 +198,8 @@ final class S3Upload {
     }
 
     private void abort(String uploadId) {
-        s3.abortMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(uploadId));
-    }
-
-    private void abortQuietly(String uploadId) {
         try {
-            abort(uploadId);
+            s3.abortMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(uploadId));
         } catch (SdkException e) {
             // The bucket's lifecycle rule removes the parts.
             Log.of("s3").trace(e);

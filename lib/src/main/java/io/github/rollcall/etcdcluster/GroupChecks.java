@@ -1,0 +1,196 @@
+package io.github.rollcall.etcdcluster;
+
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
+import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
+import io.github.rollcall.etcdcluster.ProbeResult.Kind;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.internal.check.DiskCheck;
+import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of {@code --check} that come from one observation of the group, which is made by the code of a real run. Scripts use
+ * {@code upkeep.SetUpCheck} instead; this class is public only because that class is in another package, and it is not a stable API.
+ */
+@NullMarked
+public final class GroupChecks implements AutoCloseable {
+    private final EtcdClusterService service;
+    private final Mode mode;
+    private final Prober prober;
+    private final ClusterObserver observer;
+    private final ClusterView view;
+    private final Decision decision;
+
+    /**
+     * Observes the group and decides what a run would do. Changes nothing.
+     *
+     * @param store the backups that a start would consider, or null
+     */
+    public GroupChecks(EtcdClusterService service, Mode mode, @Nullable BackupStore store) {
+        this.service = service;
+        this.mode = mode;
+        prober = service.options().prober(service.etcd());
+        observer = service.observer(prober, mode == Mode.START ? Purpose.START : Purpose.OWN_MEMBER);
+        try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, service.etcd(), store, service.shutdown())) {
+            view = joiner.inspect();
+            decision = joiner.decide(view);
+        } catch (RuntimeException e) {
+            prober.close();
+            throw e;
+        }
+    }
+
+    /** Rejects invalid options as a real run does, and returns the value of {@code --restore}. */
+    public static RestoreChoice validate(ClusterOptions options) {
+        options.check();
+        return options.restore();
+    }
+
+    /** Returns the environment in which etcd's programs are looked up. */
+    public static Map<String, String> variables(ClusterOptions options) {
+        return options.variables();
+    }
+
+    /** Checks that the data directory can be read, and that a new member could write to it. */
+    public static Finding dataDirectory(ClusterOptions options) {
+        DataDirectory data = DataDirectory.read(options.dataDir(), options.walDir());
+        if (data.isInitialised()) {
+            return Finding.ok(options.dataDir() + " has the data of member " + Long.toHexString(data.memberId()));
+        }
+        try {
+            DataDirectory.checkWritable(options.dataDir(), options.walDir());
+            return Finding.ok(
+                    options.dataDir() + " has no data, and is writable for " + System.getProperty("user.name"));
+        } catch (RollcallException e) {
+            return Finding.warning(
+                    options.dataDir() + " is not writable for " + System.getProperty("user.name"),
+                    "run the check as etcd's user, and check the owner of the directory");
+        }
+    }
+
+    /** Returns the name of the group, if AWS reported it. */
+    public Optional<String> name() {
+        return Optional.of(view.group().name()).filter(name -> !name.isEmpty());
+    }
+
+    /** Describes the group. */
+    public Finding group() {
+        ScalingGroup group = view.group();
+        if (group.asked().isEmpty() && group.desired() == 0) {
+            return Finding.warning(
+                    name().map(name -> "no instances of " + name + " are known").orElse("the group is not known"),
+                    "check --asg and the group's desired capacity");
+        }
+        String detail = "%s has %s of %s instances"
+                .formatted(group.name(), group.counted().size(), group.desired());
+        return view.id().isEmpty() || view.self() != null || mode == Mode.CLIENT
+                ? Finding.ok(detail)
+                : Finding.warning(detail + ", but not this one", "check --asg");
+    }
+
+    /** Adds a row for the client port of every other instance. */
+    public void addClientPorts(Checklist list) {
+        others().forEach(probe ->
+                list.report("client port of " + probe.who(), unlessStopped(probe, PortFindings.client(probe))));
+    }
+
+    /** Adds a row for the peer port of every other instance. */
+    public void addPeerPorts(Checklist list) {
+        others().filter(probe -> !probe.peerUrl().isEmpty())
+                .forEach(probe ->
+                        list.report("peer port of " + probe.who(), unlessStopped(probe, PortFindings.peer(probe))));
+    }
+
+    /** Returns true if a member of a cluster that has ever had a quorum responds. */
+    public boolean hasCluster() {
+        return view.knownMembers() != null;
+    }
+
+    /**
+     * Returns the client URL of a member that has a quorum.
+     *
+     * @throws RollcallException if there is none, or if two clusters respond
+     */
+    public URI servingMember() {
+        if (MemberRules.client(view) instanceof Decision.Halt halt) {
+            throw halt.failure();
+        }
+        return URI.create(view.mostUpToDateMember().clientUrl());
+    }
+
+    /** Returns what was found on each instance, for a message. */
+    public String findings() {
+        return view.findings();
+    }
+
+    /** Checks that this instance's member is serving. */
+    public Finding localMember() {
+        EtcdMembership cluster = view.knownMembers();
+        EtcdMember own = cluster == null ? null : view.ownMember(cluster);
+        ProbeResult found = own == null ? null : view.of(own);
+        return found != null && view.kindOf(found) == Kind.SERVING
+                ? Finding.ok("serving at " + found.clientUrl())
+                : Finding.failed(
+                        ExitCode.UNAVAILABLE,
+                        "this instance's member is not serving: " + view.findings(),
+                        "check etcd on this instance, and the ports and certificates on this command line");
+    }
+
+    /** Reports what a run would do now. A start that has to wait for other instances is normal. */
+    public Finding decision() {
+        if (decision instanceof Decision.WaitForBoot boot) {
+            return Finding.warning("a start would wait: " + boot.reason(), boot.advice());
+        }
+        if (decision instanceof Decision.Halt halt) {
+            return Finding.failed(halt.failure());
+        }
+        return Finding.ok(decision.verdict() + ": " + decision.reason());
+    }
+
+    /** Checks that a new instance with this etcd and this quota could join the cluster. */
+    public Finding compatibility() {
+        InstalledEtcd installed = new InstalledEtcd(service.options().variables());
+        if (view.mostUpToDateMember() == null || installed.version().isEmpty()) {
+            return Finding.notChecked("this needs a running cluster, and etcd on the PATH");
+        }
+        new Preflight(installed, service.options().variables(), prober::databaseSize, observer.log())
+                .check(view, Decision.Verdict.JOIN);
+        return Finding.ok("this node's etcd version and quota fit the cluster");
+    }
+
+    /** Checks the space for the data. A member that has its data does not need it now, but its replacement will. */
+    public Finding dataSpace(long needed) {
+        Finding space = DiskCheck.space(service.options().dataDir(), needed);
+        return view.data().isInitialised() ? space.orWarning("a replacement with the same disk may not fit") : space;
+    }
+
+    @Override
+    public void close() {
+        prober.close();
+    }
+
+    private Stream<ProbeResult> others() {
+        return view.probes().stream().filter(probe -> !probe.who().equals(view.id()));
+    }
+
+    /** The ports of an instance that is starting, stopped or terminated say nothing about the security group. */
+    private Finding unlessStopped(ProbeResult probe, Finding finding) {
+        GroupInstance instance = view.group().byId(probe.who());
+        return instance == null || "running".equals(instance.state())
+                ? finding
+                : finding.orWarning("the instance is " + instance.words());
+    }
+}

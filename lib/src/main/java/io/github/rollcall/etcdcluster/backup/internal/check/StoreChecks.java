@@ -1,0 +1,168 @@
+package io.github.rollcall.etcdcluster.backup.internal.check;
+
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.check.Permission;
+import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks each permission on the store. A probe is written only after S3 has authorized the request that removes it. */
+@NullMarked
+public final class StoreChecks {
+    private static final String PROBE_TEXT = "This object is a probe of etcd-aws-cluster --check. It can be deleted.\n";
+
+    /** What a command line does with the store. */
+    public enum Use {
+        /** It lists and downloads backups. */
+        READ,
+        /** It also records a restore, but can do without that. */
+        RESTORE,
+        /** It uploads backups and never deletes one. */
+        UPLOAD,
+        /** It uploads backups and deletes expired ones. */
+        UPLOAD_AND_DELETE
+    }
+
+    /** What happened to the probe. The second finding is empty if no object was written. */
+    private record RoundTrip(Finding write, Optional<Finding> read) {}
+
+    /** Whether a probe object and a probe upload could be removed again. */
+    private record Removal(Finding delete, Finding abort) {}
+
+    private final BackupStore store;
+    private final S3Bucket bucket;
+    private final String prefix;
+    private final String probe;
+
+    /** Prepares the checks of a store that {@code BackupOptions} has opened. */
+    public StoreChecks(BackupStore store) {
+        ProbedStore probed = (ProbedStore) store;
+        this.store = store;
+        this.bucket = probed.bucket();
+        this.prefix = probed.prefix();
+        this.probe = prefix + ".rollcall-check-" + UUID.randomUUID();
+    }
+
+    /**
+     * Adds the rows.
+     *
+     * @param aws is known once there are credentials
+     * @return the backups, newest first
+     */
+    public Fact<List<Backup>> addTo(Checklist list, Fact<?> aws, Use use) {
+        Fact<List<Backup>> backups = list.find(
+                "store list",
+                aws,
+                ready -> new Permission("s3:ListBucket", arn("")).call(store::list),
+                found -> Finding.ok("backups in " + store.url() + ": " + found.size()));
+        list.group("store access", backups.optional().after(aws), (rows, listed) -> {
+            Optional<Finding> probeRead = use == Use.READ ? Optional.empty() : addWriteRows(rows, use);
+            rows.report("store read", read(probeRead, listed));
+        });
+        return backups;
+    }
+
+    /** Returns the result of reading the probe, if one was written. */
+    private Optional<Finding> addWriteRows(Checklist rows, Use use) {
+        Removal removal = new Removal(delete(), abort());
+        RoundTrip trip = roundTrip(removal, use);
+        if (use == Use.RESTORE) {
+            rows.report("store write", trip.write().orWarning("a restore would not be recorded in the store"));
+        } else {
+            rows.report("store write", trip.write());
+            rows.report("store abort upload", removal.abort());
+        }
+        if (use == Use.UPLOAD_AND_DELETE) {
+            rows.report("store delete", removal.delete());
+        }
+        return trip.read();
+    }
+
+    private Finding delete() {
+        return onObjects("s3:DeleteObject").probe(() -> {
+            bucket.delete(probe);
+            return probe;
+        });
+    }
+
+    private Finding abort() {
+        return onObjects("s3:AbortMultipartUpload")
+                .probe(
+                        () -> {
+                            bucket.abortUnknownUpload(probe);
+                            return probe;
+                        },
+                        "NoSuchUpload");
+    }
+
+    private RoundTrip roundTrip(Removal removal, Use use) {
+        boolean canDelete = removal.delete().result() == Finding.Result.OK;
+        boolean canAbort = removal.abort().result() == Finding.Result.OK;
+        if (!canDelete && !canAbort) {
+            return new RoundTrip(
+                    removal.delete().exit() == ExitCode.REFUSED
+                            ? Finding.notChecked(
+                                    "s3:PutObject was not tested, because a probe could not be removed again",
+                                    "allow s3:AbortMultipartUpload on " + arn("/" + prefix + "*"))
+                            : removal.delete(),
+                    Optional.empty());
+        }
+        Finding write = onObjects("s3:PutObject").probe(() -> {
+            // A large backup is uploaded in parts, which needs a further permission on a KMS key.
+            if (canAbort && (use != Use.RESTORE || !canDelete)) {
+                bucket.rehearseUpload(probe, PROBE_TEXT);
+            }
+            return canDelete ? bucket.write(probe, PROBE_TEXT) : probe;
+        });
+        if (!canDelete || write.result() != Finding.Result.OK) {
+            return new RoundTrip(write, Optional.empty());
+        }
+        try {
+            return new RoundTrip(write, Optional.of(readProbe()));
+        } finally {
+            bucket.delete(probe);
+        }
+    }
+
+    private Finding readProbe() {
+        return onObjects("s3:GetObject").probe(() -> bucket.read(probe)
+                .filter(found -> found.text().equals(PROBE_TEXT))
+                .orElseThrow(() -> AwsErrors.foreign("the store does not return the object that was just written")));
+    }
+
+    /** A real backup is also read, because it can be archived, or encrypted with another key than the probe. */
+    private Finding read(Optional<Finding> ofProbe, Optional<List<Backup>> listed) {
+        if (ofProbe.filter(Finding::isFailed).isPresent()) {
+            return ofProbe.get();
+        }
+        return listed.stream()
+                .flatMap(List::stream)
+                .filter(backup -> backup.size() > 0)
+                .findFirst()
+                .map(this::readStart)
+                .or(() -> ofProbe)
+                .orElseGet(() -> Finding.notChecked("s3:GetObject was not tested, because there is no object to read"));
+    }
+
+    private Finding readStart(Backup backup) {
+        return onObjects("s3:GetObject").probe(() -> bucket.read(backup.key(), 0, 1)
+                .orElseThrow(() -> new RollcallException(ExitCode.TEMPORARY, backup.key() + " has just been deleted")));
+    }
+
+    private Permission onObjects(String action) {
+        return new Permission(action, arn("/" + prefix + "*"));
+    }
+
+    private String arn(String path) {
+        return "arn:aws:s3:::" + bucket.name() + path;
+    }
+}

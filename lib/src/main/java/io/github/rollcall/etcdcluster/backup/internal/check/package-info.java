@@ -1,0 +1,2 @@
+/** Checks the access to the backup store. */
+package io.github.rollcall.etcdcluster.backup.internal.check;

@@ -1,0 +1,59 @@
+package io.github.rollcall.etcdcluster.internal.check;
+
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
+import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Checks etcd and its restore command. They are run only to print their versions.
+ *
+ * @param variables the environment, with the PATH
+ */
+@NullMarked
+public record ProgramChecks(Map<String, String> variables) {
+    /**
+     * Checks the version of etcd.
+     *
+     * @param ifMissing the finding if there is no etcd on the PATH
+     */
+    public Finding etcd(Finding ifMissing) {
+        return new InstalledEtcd(variables)
+                .version()
+                .map(version -> version.isBefore(EtcdVersion.OLDEST_SUPPORTED)
+                        ? Finding.failed(
+                                ExitCode.CONFIG, "the etcd on the PATH is " + version, "install etcd 3.4 or later")
+                        : Finding.ok("the etcd on the PATH is " + version))
+                .orElse(ifMissing);
+    }
+
+    /** Checks that there is a restore command, and that it is not older than the etcd that wrote the backup. */
+    public Finding restoreCommand(Optional<Backup> backup) {
+        RestoreCommand command;
+        try {
+            command = RestoreCommand.find(new InstalledEtcd(variables));
+        } catch (RollcallException e) {
+            return Finding.failed(e);
+        }
+        String found = command.program() + " " + command.version();
+        Optional<EtcdVersion> writer = backup.flatMap(chosen -> EtcdVersion.find(chosen.etcdVersion()));
+        if (writer.isPresent() && command.version().isBefore(writer.get().series())) {
+            return Finding.failed(
+                    ExitCode.CONFIG,
+                    found + " cannot restore a backup from etcd " + writer.get(),
+                    "install etcd " + writer.get().seriesName());
+        }
+        return command.bump() > 0
+                ? Finding.ok(found + " is on the PATH")
+                : Finding.warning(
+                        found
+                                + " cannot raise the revision, so clients that watch keys must be restarted after a restore",
+                        "install etcd 3.4.27, 3.5.10 or later");
+    }
+}

@@ -1,0 +1,218 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.CheckProof;
+import io.github.rollcall.harness.CheckReport;
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.IamPolicy;
+import io.github.rollcall.harness.IamProxy;
+import io.github.rollcall.harness.IamRequest;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Tests {@code --check} in every mode of etcd-aws-cluster. The tests share one cluster, because a check changes nothing. */
+class SetUpCheckTest {
+    private static EtcdLab lab;
+
+    private final S3Client s3 = Moto.shared().client(S3Client.builder());
+    private final String bucket = Moto.name("checked");
+    private final String store = "--backup-url=s3://" + bucket + "/etcd";
+    private final IamProxy iam = IamProxy.before(Moto.shared().url());
+    private final Node node = lab.nodes().get(0);
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void startCluster() {
+        lab = EtcdLab.cluster(2);
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        lab.close();
+    }
+
+    @BeforeEach
+    void createBucket() {
+        s3.createBucket(request -> request.bucket(bucket));
+    }
+
+    @AfterEach
+    void stopProxy() {
+        iam.close();
+    }
+
+    @Test
+    void aStartTestsItsPolicyAndChangesNothing() {
+        backUp();
+        Path output = folder.resolve("parameters");
+        InProcess start = check(store, "--restore=latest", "--output=" + output);
+
+        List<IamRequest> requests = new CheckProof(iam, policy("etcd-aws-cluster", "etcd-backups"), this::state)
+                .except("s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload")
+                .verify(start);
+
+        assertThat(requests).filteredOn(IamRequest::isWrite).allMatch(this::isProbe);
+        assertThat(output).doesNotExist();
+        CheckReport report = CheckReport.of(start.run());
+        String other = lab.nodes().get(1).id;
+        assertThat(report.with("ok"))
+                .extracting(CheckReport.Row::check)
+                .contains("group", "client port of " + other, "peer port of " + other, "etcd quorum", "next start")
+                .contains("etcd command", "etcd version and quota", "newest backup", "space for a restore");
+    }
+
+    @Test
+    void aWatcherTestsThePoliciesOfBackupsAndHooksAndChangesNothing() {
+        try (Watcher watcher = Watcher.of(lab, node);
+                IamProxy proxy = IamProxy.before(watcher.aws.url())) {
+            InProcess watch = watcher.tool.aws(proxy.url()).args(store, "--check", "--json");
+            IamPolicy policy = policy("etcd-aws-cluster", "etcd-backups", "lifecycle-hooks");
+
+            List<IamRequest> requests = new CheckProof(proxy, policy, this::state).verify(watch);
+
+            assertThat(requests)
+                    .filteredOn(request -> request.isWrite() && request.action().startsWith("s3:"))
+                    .isNotEmpty()
+                    .allMatch(this::isProbe);
+            assertThat(watcher.hooks.completions()).isEmpty();
+        }
+    }
+
+    @Test
+    void theOtherModesPassAndChangeNothing() {
+        backUp();
+        Object before = state();
+        for (String mode :
+                List.of("--backup", "--list-backups", "--verify-backup=latest", "--leave", "--promote", "--client")) {
+            CheckReport report =
+                    CheckReport.of(check(mode, store, "--asg=" + lab.group).run());
+
+            assertThat(report.with("failed")).as(mode).isEmpty();
+            assertThat(report.with("not checked")).as(mode).isEmpty();
+        }
+        assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void everyMistakeIsReportedInOneRun() {
+        CheckReport report = CheckReport.of(
+                check("--backup-url=s3://no-such-bucket/etcd", "--restore=latest", "--output=/nonexistent/file")
+                        .env("ETCD_QUOTA_BACKEND_BYTES", "1")
+                        .run());
+
+        assertThat(report.exit()).isEqualTo(78);
+        assertThat(report.with("failed"))
+                .extracting(CheckReport.Row::check)
+                .containsExactlyInAnyOrder("store list", "output file", "etcd version and quota");
+        assertThat(CheckReport.of(check(store, "--restore=missing.db").run())
+                        .row("backup")
+                        .result())
+                .isEqualTo("failed");
+        assertThat(CheckReport.of(
+                                check(store, "--restore=latest").env("PATH", "").run())
+                        .row("restore command")
+                        .result())
+                .isEqualTo("failed");
+    }
+
+    @Test
+    void aWrongPeerPortFails() {
+        CheckReport report = CheckReport.of(lab.bare(node)
+                .args("--check", "--json", "--data-dir=" + folder, "--peer-timeout=5s")
+                .args("--client-port=" + URI.create(node.clientUrl()).getPort(), "--peer-port=" + Servers.freePort())
+                .run());
+
+        assertThat(report.row("peer port of " + lab.nodes().get(1).id).result()).isEqualTo("failed");
+    }
+
+    @Test
+    void noProbeIsWrittenUnlessItCanBeRemoved() {
+        Object before = state();
+        iam.enforce(policy("etcd-backups").without("s3:DeleteObject"));
+        InProcess backup = check("--backup", store, "--endpoints=" + node.clientUrl(), "--keep-all");
+
+        CheckReport withoutDelete = CheckReport.of(backup.run());
+        iam.enforce(policy("etcd-backups").without("s3:DeleteObject").without("s3:AbortMultipartUpload"));
+        CheckReport withNeither = CheckReport.of(backup.run());
+
+        assertThat(withoutDelete.exit()).isZero();
+        assertThat(withoutDelete.row("store write").result()).isEqualTo("ok");
+        assertThat(withoutDelete.row("store read").result()).isEqualTo("not checked");
+        assertThat(withoutDelete.row("newest backup").result()).isEqualTo("warning");
+        assertThat(withNeither.row("store write").result()).isEqualTo("not checked");
+        assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void aBackupNeedsTheRootRole() {
+        try (EtcdServer etcd = EtcdServer.start()) {
+            etcd.addUser("app", "secret", "/");
+            etcd.enableAuth("secret");
+            InProcess backup = check("--backup", store, "--endpoints=" + etcd.url());
+
+            CheckReport app =
+                    CheckReport.of(backup.env("ETCDCTL_USER", "app:secret").run());
+            CheckReport root =
+                    CheckReport.of(backup.env("ETCDCTL_USER", "root:secret").run());
+
+            assertThat(app.exit()).isEqualTo(77);
+            assertThat(app.row("etcd root role").remedy()).contains("root role");
+            assertThat(root.exit()).as("%s", root).isZero();
+        }
+    }
+
+    @Test
+    void aDryRunSaysThatItTestsNoPermissions() {
+        InProcess.Run run = node.tool("--dry-run").run();
+
+        assertThat(run.err()).contains("does not test permissions", "--check");
+    }
+
+    private InProcess check(String... arguments) {
+        return node.toolWithVariables()
+                .aws(iam.url())
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .args("--check", "--json")
+                .args(arguments);
+    }
+
+    private void backUp() {
+        InProcess.Run run = node.toolWithVariables()
+                .args("--backup", store, "--endpoints=" + node.clientUrl())
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+    }
+
+    private IamPolicy policy(String... names) {
+        return IamPolicy.of(names).with("BUCKET", bucket).with("PREFIX", "etcd");
+    }
+
+    private boolean isProbe(IamRequest request) {
+        return request.resource().startsWith("arn:aws:s3:::" + bucket + "/etcd/.rollcall-check-");
+    }
+
+    private Object state() {
+        return List.of(
+                lab.members(),
+                node.etcd().all("/"),
+                s3.listObjectsV2(request -> request.bucket(bucket)).contents(),
+                s3.listMultipartUploads(request -> request.bucket(bucket)).uploads(),
+                Moto.shared().group(lab.group));
+    }
+}
