@@ -374,7 +374,7 @@
         <artifactId>slf4j-jdk14</artifactId>
         <version>2.0.20</version>
       </dependency>
-      <!-- Every tool retries something. -->
+      <!-- The library does not use it, but a script may name it without a version. -->
       <dependency>
         <groupId>dev.failsafe</groupId>
         <artifactId>failsafe</artifactId>
