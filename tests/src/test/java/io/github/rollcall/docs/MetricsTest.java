@@ -6,10 +6,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.Moto;
@@ -101,7 +97,7 @@ class MetricsTest {
 
     @Test
     void alertsAndDashboardNameOnlyWhatThereIs() throws Exception {
-        String all = String.join(" ", expressions())
+        String all = String.join(" ", Dashboard.usualQueries())
                 + Files.readString(EXAMPLES.resolve("prometheus/rules.yml"))
                 + Files.readString(EXAMPLES.resolve("prometheus/rules.test.yml"));
 
@@ -109,7 +105,7 @@ class MetricsTest {
                 .filteredOn(name -> !name.equals("rollcall_lifecycle_absent"))
                 .as("metrics other than the one that needs --leave-on")
                 .isSubsetOf(METRICS.keySet());
-        assertThat(String.join(" ", expressions()))
+        assertThat(String.join(" ", Dashboard.usualQueries()))
                 .as("all are on the dashboard")
                 .contains(METRICS.values().stream()
                         .filter(metric -> !metric.help().matches("(?i).*deprecated.*"))
@@ -139,37 +135,17 @@ class MetricsTest {
     @Test
     void everyPanelOfTheDashboardHasData() throws Exception {
         assumeTrue(PrometheusServer.whyNot() == null, PrometheusServer.whyNot());
-        List<String> open = new ArrayList<>(expressions());
+        List<String> open = new ArrayList<>(Dashboard.usualQueries());
         assertThat(open).isNotEmpty();
         try (PrometheusServer prometheus =
                 PrometheusServer.start(daemons.addresses().values())) {
             await().untilAsserted(() -> {
-                open.removeIf(
-                        expression -> !prometheus.query(filled(expression)).isEmpty());
+                open.removeIf(expression -> !prometheus.query(expression).isEmpty());
                 assertThat(open)
                         .as(() -> "no data yet: " + prometheus.targets())
                         .isEmpty();
             });
         }
-    }
-
-    /** As Grafana fills in its variables. */
-    private static String filled(String expression) {
-        return expression.replace("$instance", ".*").replace("$__rate_interval", "1m");
-    }
-
-    private static List<String> expressions() throws Exception {
-        JsonObject dashboard = JsonParser.parseString(Files.readString(EXAMPLES.resolve("grafana/rollcall.json")))
-                .getAsJsonObject();
-        List<String> expressions = new ArrayList<>();
-        for (JsonElement panel : dashboard.getAsJsonArray("panels")) {
-            JsonArray targets = panel.getAsJsonObject().getAsJsonArray("targets");
-            if (targets != null) {
-                targets.forEach(
-                        t -> expressions.add(t.getAsJsonObject().get("expr").getAsString()));
-            }
-        }
-        return expressions;
     }
 
     private static void parse(String tool, String text) {
