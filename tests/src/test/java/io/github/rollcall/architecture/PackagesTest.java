@@ -121,6 +121,7 @@ class PackagesTest {
                 "loadbalancer",
                 "lifecycle",
                 "lbmanager.api",
+                "script.internal",
                 "clustercron.internal.election",
                 "membership.internal",
                 "lbmanager.internal.check",

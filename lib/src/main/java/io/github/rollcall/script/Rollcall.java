@@ -1,0 +1,276 @@
+package io.github.rollcall.script;
+
+import io.github.rollcall.clustercron.MasterElection;
+import io.github.rollcall.clustercron.internal.ClusterJobs;
+import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.script.internal.access.Balancers;
+import io.github.rollcall.script.internal.access.Clients;
+import io.github.rollcall.script.internal.access.Commands;
+import io.github.rollcall.script.internal.access.Keys;
+import io.github.rollcall.script.internal.access.Notices;
+import io.github.rollcall.script.internal.access.ScriptOptions;
+import io.github.rollcall.script.internal.access.Traffic;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Tool;
+import io.github.rollcall.tool.internal.exit.UncaughtFailures;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.logging.Level;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The entry point for operators' scripts and for JShell. It uses the same credentials, retries and errors as the tools.
+ *
+ * <pre>{@code
+ * var rc = Rollcall.open();
+ * rc.unhealthy("tg/api").forEach(System.out::println);
+ * }</pre>
+ *
+ * <p>A load balancer is named {@code elb/NAME}, and a target group {@code tg/NAME} or {@code tg/NAME:PORT}. Every method throws a
+ * {@link RollcallException} if it cannot confirm its result. Connections are made at their first use, and they do not keep a
+ * script from exiting. This class is thread-safe.
+ */
+@NullMarked
+public final class Rollcall implements AutoCloseable {
+    /** The default timeout of a wait. It is twice the default deregistration delay of AWS. */
+    private static final Duration WAIT = Duration.ofMinutes(10);
+
+    private static final Log LOG = Log.of("rollcall");
+
+    private final ScriptOptions options;
+    private final Clients clients;
+
+    /** A block of a script. It may throw checked exceptions. */
+    @FunctionalInterface
+    public interface Block {
+        /**
+         * Does the work.
+         *
+         * @throws Exception if the work failed
+         */
+        void run() throws Exception;
+    }
+
+    private Rollcall(ScriptOptions options) {
+        this.options = options;
+        this.clients = new Clients(options);
+    }
+
+    /**
+     * Opens the entry point for a script, without making a request. If this is called from {@code main}, an uncaught {@link
+     * RollcallException} ends the process with one log line and the exception's exit code.
+     *
+     * @param options the tools' options for AWS, etcd and this instance, such as {@code "--region", "eu-west-1"}, and
+     *     {@code --config-path} and {@code --store}
+     */
+    public static Rollcall open(String... options) {
+        Log.configure(Log.Format.text, Level.INFO);
+        UncaughtFailures.exitWithTheirCode(LOG);
+        return open(System.getenv(), options);
+    }
+
+    /** Opens the entry point with these variables instead of the process's. It changes neither logging nor error handling. */
+    public static Rollcall open(Map<String, String> variables, String... options) {
+        return new Rollcall(ScriptOptions.parse(variables, options));
+    }
+
+    /**
+     * Opens the entry point in a {@link Tool}, with the options that the tool has parsed.
+     *
+     * @param groups any of {@code AwsOptions}, {@code EtcdOptions} and {@code IdentityOptions}
+     */
+    public static Rollcall of(OptionGroup... groups) {
+        return new Rollcall(ScriptOptions.of(groups));
+    }
+
+    /** Returns the ID of this instance. */
+    public String self() {
+        return options.identity().instance().id();
+    }
+
+    /** Returns the members of a load balancer or target group, including those that are draining. */
+    public List<Registration> members(String balancer) {
+        return balancers().members(balancer);
+    }
+
+    /** Returns the members that are not in service, including those whose health is unknown. */
+    public List<Registration> unhealthy(String balancer) {
+        return members(balancer).stream().filter(member -> !member.isHealthy()).toList();
+    }
+
+    /**
+     * Returns where an instance or an address is registered in the region. An instance is also found by its primary addresses.
+     * This needs one request for each target group.
+     */
+    public List<Registration> registrations(String instanceOrAddress) {
+        return balancers().search(instanceOrAddress, Optional.empty());
+    }
+
+    /** Returns where an address of this VPC is registered. Use it if the region has target groups in several VPCs. */
+    public List<Registration> registrations(String address, String vpc) {
+        return balancers().search(address, Optional.of(vpc));
+    }
+
+    /**
+     * Deregisters members and waits until they are drained. If that fails, the members are not registered again.
+     *
+     * @param timeout the longest wait for all members
+     */
+    public void takeOut(List<Registration> members, Duration timeout) {
+        Traffic.takeOut(balancers(), members, timeout);
+    }
+
+    /**
+     * Registers members again, and waits until those that were healthy are in service. Members that were draining stay out.
+     *
+     * @param timeout the longest wait for all members
+     */
+    public void putBack(List<Registration> members, Duration timeout) {
+        Traffic.putBack(balancers(), members, timeout);
+    }
+
+    /**
+     * Runs a block while an instance is out of every load balancer, with waits of at most 10 minutes.
+     *
+     * @throws RollcallException with 78 if the instance is in no load balancer
+     * @see #whileOut(List, Duration, Block)
+     */
+    public void whileOut(String instance, Block block) {
+        List<Registration> members = registrations(instance);
+        if (members.isEmpty()) {
+            throw new RollcallException(ExitCode.CONFIG, instance + " is in no load balancer of this region");
+        }
+        whileOut(members, WAIT, block);
+    }
+
+    /**
+     * Takes members out, waits for the drain, runs a block, and puts them back. If the drain fails, the block does not run and the
+     * members are registered again. If the block fails, they stay out.
+     *
+     * @param timeout the longest wait for the drain, and again for the return to service
+     */
+    public void whileOut(List<Registration> members, Duration timeout, Block block) {
+        Traffic.whileOut(balancers(), members, timeout, () -> Commands.run(block));
+    }
+
+    /**
+     * Waits until this instance gets a Spot interruption notice, or until its Auto Scaling group wants it out of service. It returns
+     * immediately if such a notice applies already.
+     */
+    public Notice awaitNotice() {
+        return Notices.await(options.identity().metadata());
+    }
+
+    /**
+     * Runs a command with the script's standard streams, and waits for it. No shell is involved.
+     *
+     * @throws RollcallException with the command's exit code, unless that is 0
+     */
+    public void run(String... command) {
+        Commands.run(List.of(command));
+    }
+
+    /**
+     * Returns the instance that clustercron elects.
+     *
+     * @param fleet a load balancer, a target group, {@code asg/NAME}, or {@code asg/self} for this instance's Auto Scaling group
+     */
+    public Master master(String fleet) {
+        MasterElection election = jobs().election(fleet);
+        return election.master() == null
+                ? new Master(Optional.empty(), election.summary())
+                : new Master(Optional.of(election.master()), election.rule());
+    }
+
+    /**
+     * Runs a block if this instance is the master, at most once per slot across the fleet. The job shares its slots, history and
+     * pause with {@code clustercron --job}. A block that throws is recorded as failed, and its slot stays taken.
+     *
+     * @param fleet as in {@link #master}
+     * @param slot the length of a slot; slots are aligned in UTC
+     * @return true if the block ran, and false if it is not this node's turn
+     */
+    public boolean onMaster(String fleet, String job, Duration slot, Block block) {
+        return jobs().runOnce(fleet, options.store(), job, slot, () -> Commands.run(block));
+    }
+
+    /** Returns clustercron's jobs that are failed, lost or overdue, sorted by name. */
+    public List<JobFailure> failedJobs() {
+        return jobs().failedJobs(options.store()).stream()
+                .map(job -> new JobFailure(job.name(), job.state(), job.lastRun(), job.node(), job.exit()))
+                .toList();
+    }
+
+    /** Returns lbmanager's keys without their path, such as {@code alb/us-east-1/api/multiple/i-0123456789abcdef0}. */
+    public List<String> keys() {
+        return keyStore().list();
+    }
+
+    /**
+     * Writes one of lbmanager's keys, without a lease. A malformed key is refused. As soon as a load balancer has one key, lbmanager
+     * deregisters its members that have no key.
+     */
+    public void putKey(String key) {
+        keyStore().put(key);
+    }
+
+    /** Deletes one of lbmanager's keys, and returns false if it did not exist. */
+    public boolean deleteKey(String key) {
+        return keyStore().delete(key);
+    }
+
+    /** Returns the load balancers whose members differ from their keys, and those that cannot be read. */
+    public List<Difference> differences() {
+        return keyStore().differences(clients.aws());
+    }
+
+    /** Returns the members of the etcd cluster, sorted by name. The list says nothing about their health. */
+    public List<EtcdNode> etcdMembers() {
+        return clients.etcd().cluster().members().members().stream()
+                .map(member -> new EtcdNode(
+                        member.hexId(),
+                        member.name(),
+                        member.clientUrls().stream().findFirst().map(EtcdUrls::address),
+                        member.learner()))
+                .sorted(Comparator.comparing(EtcdNode::name))
+                .toList();
+    }
+
+    /** Returns the etcd backups at {@code s3://BUCKET/PREFIX}, newest first. */
+    public List<EtcdBackup> backups(String url) {
+        BackupStore store = options.backups(url).store(clients.aws()).orElseThrow();
+        return store.list().stream()
+                .map(backup -> new EtcdBackup(backup.key(), backup.time(), backup.revision(), backup.size()))
+                .toList();
+    }
+
+    /** Closes the connection to etcd. A script does not have to call this. */
+    @Override
+    public void close() {
+        clients.close();
+    }
+
+    @Override
+    public String toString() {
+        return "Rollcall " + Tool.version();
+    }
+
+    private Balancers balancers() {
+        return new Balancers(clients.aws());
+    }
+
+    private ClusterJobs jobs() {
+        return new ClusterJobs(clients::aws, () -> options.identity().instance(), clients::etcd);
+    }
+
+    private Keys keyStore() {
+        return new Keys(clients.etcd(), options.configPath());
+    }
+}

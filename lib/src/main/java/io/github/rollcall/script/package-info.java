@@ -1,0 +1,2 @@
+/** The entry point for operators' scripts and for JShell. */
+package io.github.rollcall.script;

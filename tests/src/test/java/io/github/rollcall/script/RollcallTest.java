@@ -1,0 +1,87 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.tool.RollcallException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ec2.model.Instance;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+
+class RollcallTest {
+    /** Nothing listens on the discard port. */
+    private static final Map<String, String> NOWHERE = Map.of(
+            "AWS_REGION", Moto.REGION,
+            "AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST",
+            "AWS_SECRET_ACCESS_KEY", "test",
+            "AWS_ENDPOINT_URL", "http://127.0.0.1:9",
+            "AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:9",
+            "ETCDCTL_ENDPOINTS", "http://127.0.0.1:9");
+
+    private final Rollcall rc = Rollcall.open(NOWHERE, "--aws-retries=0");
+
+    private static void assertFails(int exit, String words, ThrowingCallable call) {
+        RollcallException failure = catchThrowableOfType(RollcallException.class, call);
+        assertThat(failure).hasMessageContaining(words).hasMessageNotContaining("hunter2");
+        assertThat(failure.exit()).isEqualTo(exit);
+    }
+
+    @Test
+    void badInputIsNamedBeforeAnyRequest() {
+        assertFails(64, "unknown option --password", () -> Rollcall.open(NOWHERE, "--password=hunter2"));
+        assertFails(64, "not an option", () -> Rollcall.open(NOWHERE, "hunter2"));
+        assertFails(64, "--aws-timeout", () -> Rollcall.open(NOWHERE, "--aws-timeout", "soon"));
+        assertFails(64, "--config-path", () -> Rollcall.open(NOWHERE, "--config-path", "relative"));
+        assertFails(64, "expected elb/NAME or tg/NAME", () -> rc.members("web"));
+        assertFails(64, "expected an instance ID or an IP address", () -> rc.registrations("web-1"));
+        assertFails(64, "is malformed", () -> rc.putKey("elb/web/i-1"));
+        assertFails(64, "the command is empty", rc::run);
+    }
+
+    @Test
+    void anUnreachableServiceIsNeverAnEmptyList() {
+        assertFails(69, "127.0.0.1:9", () -> rc.unhealthy("tg/api"));
+        assertFails(69, "127.0.0.1:9", () -> rc.backups("s3://backups/etcd"));
+        assertFails(69, "127.0.0.1:9", rc::keys);
+        assertFails(69, "127.0.0.1:9", rc::awaitNotice);
+    }
+
+    @Test
+    void aCommandsExitCodeIsThrown() {
+        assertFails(3, "sh exited with 3", () -> rc.run("sh", "-c", "exit 3"));
+        assertFails(127, "no-such-command", () -> rc.run("no-such-command"));
+    }
+
+    @Test
+    void anInstanceIsAlsoFoundByItsAddress() {
+        try (Moto moto = Moto.start()) {
+            Instance instance = moto.instance();
+            String byAddress = moto.targetGroup(TargetTypeEnum.IP);
+            String byId = moto.targetGroup(TargetTypeEnum.INSTANCE);
+            Map.of(byAddress, instance.privateIpAddress(), byId, instance.instanceId())
+                    .forEach((group, id) -> moto.elbv2.registerTargets(
+                            request -> request.targetGroupArn(moto.arn(group)).targets(target -> target.id(id))));
+
+            List<Registration> found = Rollcall.open(NOWHERE, "--endpoint-url=" + moto.url(), "--aws-timeout=60s")
+                    .registrations(instance.instanceId());
+
+            assertThat(found).extracting(Registration::balancer).containsOnly("tg/" + byAddress, "tg/" + byId);
+        }
+    }
+
+    @Test
+    void noSignatureHasATypeOfAnotherLibraryOrAnInternalOne() {
+        assertThat(Arrays.stream(Rollcall.class.getDeclaredMethods())
+                        .filter(method -> Modifier.isPublic(method.getModifiers()))
+                        .map(Method::toGenericString))
+                .isNotEmpty()
+                .noneMatch(signature -> signature.matches(".*(software\\.amazon|picocli|io\\.etcd|\\.internal\\.).*"));
+    }
+}
