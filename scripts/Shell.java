@@ -1,0 +1,54 @@
+///usr/bin/env true; exec jbang "$0" "$@"
+//JAVA 17+
+//DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
+//DEPS io.github.rollcall:rollcall-all:0.4.0
+
+import io.github.rollcall.script.ScriptShell;
+import io.github.rollcall.tool.Tool;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@NullMarked
+@Command(
+        name = "shell",
+        header = "Starts JShell with Rollcall's entry point, or runs a .jsh script.",
+        customSynopsis = "shell [OPTIONS] [SCRIPT.jsh [ARGUMENT...]]",
+        description = {
+            "",
+            "The variable rc is the entry point. A script has its arguments in args, and stops at its first error."
+                    + " Without a script, standard input is run as one unless it is a terminal."
+        },
+        exitCodeList = {
+            "0:success, unless /exit gives another code",
+            "64:unknown option or malformed value",
+            "65:the script does not compile",
+            "69:AWS, etcd or the metadata service is unreachable",
+            "70:the script threw an exception of its own",
+            "75:throttled, or a wait timed out",
+            "77:the credentials or a permission were refused",
+            "78:the script or a resource is missing, or the configuration is invalid"
+        },
+        footer = "  ./jbang shell unhealthy.jsh tg/api")
+class Shell extends Tool {
+    @Parameters(paramLabel = COMMAND, hidden = true)
+    private List<String> script = List.of();
+
+    public static void main(String... args) {
+        Tool.main(new Shell(), args);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        return ScriptShell.run(script);
+    }
+}
+
+// The following lines tune the JVM. JBang reads its directives anywhere in the file.
+// The serial collector and the first-tier compiler need the least memory and CPU time.
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
+//RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
+//COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
