@@ -1,125 +1,81 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//DESCRIPTION Runs a command for each member of a target group, one at a time, while it is out of the group.
+//DESCRIPTION Runs a command for each member of a target group, one at a time, while that member is drained.
 //JAVA 17+
 //COMPILE_OPTIONS --release 17
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
 //DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
-//DEPS io.github.rollcall:rollcall:0.4.0
-//DEPS software.amazon.awssdk:elasticloadbalancingv2
-//DEPS software.amazon.awssdk:sts
-//DEPS software.amazon.awssdk:url-connection-client
+//DEPS io.github.rollcall:rollcall-all:0.4.0
 
 import io.github.rollcall.aws.AwsOptions;
-import io.github.rollcall.loadbalancer.HealthWaiter;
-import io.github.rollcall.loadbalancer.LoadBalancer;
-import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.script.Registration;
+import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+@NullMarked
 @Command(
         name = "roll-target-group",
-        description = {
-            "Runs COMMAND for each member of a target group, one at a time, while it is out of the group: with {} in"
-                    + " place of its id. Stops at the first that fails, which stays out.",
-        })
+        description =
+                "Drains one member of a target group at a time, runs COMMAND, and registers the member again. Stops"
+                        + " at the first command that fails, and leaves that member deregistered.")
 class RollTargetGroup extends Tool {
     @Parameters(
             index = "0",
             paramLabel = "TARGET_GROUP",
-            description = "Its name or ARN, for one port of it with :PORT.")
-    private String group;
+            description = "The name or ARN. Add :PORT to select one port.")
+    private String group = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = COMMAND, description = "What is run.")
-    private List<String> command;
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = COMMAND,
+            description = "The command to run. {} is replaced with the member's ID.")
+    private List<String> command = List.of();
 
     @Option(
             names = "--timeout",
-            defaultValue = "10m",
-            description = "For each wait: longer than the group's deregistration delay (default: ${DEFAULT-VALUE}).")
-    private Duration timeout;
+            description = "The limit of each wait. It must exceed the deregistration delay (default: 10m).")
+    private Duration timeout = Duration.ofMinutes(10);
 
     @Mixin
     private AwsOptions aws;
 
     public static void main(String... args) {
-        main(new RollTargetGroup(), args);
+        Tool.main(new RollTargetGroup(), args);
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        TargetGroupClient balancer = TargetGroupClient.find(aws.clients(), TargetGroupClient.Ref.parse(group));
-        List<MemberHealth> all = balancer.health();
-        if (all.isEmpty()) {
+    public Integer call() {
+        Rollcall rc = Rollcall.of(aws);
+        List<Registration> members = rc.members("tg/" + group);
+        if (members.isEmpty()) {
             throw new RollcallException(ExitCode.CONFIG, group + " has no members");
         }
-        for (MemberHealth other : all) {
-            if (other.state() != State.IN_SERVICE) {
+        for (Registration member : members) {
+            if (!member.isHealthy()) {
                 throw new RollcallException(
                         ExitCode.TEMPORARY,
-                        other.member() + " is " + other.state().words() + ": nothing was done");
+                        member.member() + " is " + member.state().words() + ": nothing was done");
             }
         }
-        for (MemberHealth one : all) {
-            Member member = one.member();
-            balancer.deregister(List.of(member));
-            try {
-                await("drained", balancer, member, MemberHealth::isDrained);
-            } catch (RollcallException f) {
-                // COMMAND has not run yet: nothing keeps it out.
-                Log log = Log.of("tg/" + group);
-                log.warn("not drained in time; registering again", "member", member);
-                balancer.register(List.of(member));
-                log.info("registered again", "member", member);
-                throw f;
-            }
-            List<String> words = command.stream()
-                    .map(word -> word.replace("{}", member.id()))
-                    .toList();
-            String problem = run(words);
-            if (problem != null) {
-                throw new RollcallException(
-                        ExitCode.TEMPORARY, words + " " + problem + ": " + member + " stays out of " + group);
-            }
-            balancer.register(List.of(member));
-            await("in service", balancer, member, health -> health.state() == State.IN_SERVICE);
-        }
+        members.forEach(member -> rc.whileOut(List.of(member), timeout, () -> deploy(rc, member)));
         return ExitCode.OK;
     }
 
-    /** Null when it has done its work. */
-    private static String run(List<String> words) throws InterruptedException {
+    private void deploy(Rollcall rc, Registration member) {
         try {
-            int code = new ProcessBuilder(words).inheritIO().start().waitFor();
-            return code == 0 ? null : "ended with " + code;
-        } catch (IOException e) {
-            return "cannot be started";
-        }
-    }
-
-    private void await(String what, LoadBalancer balancer, Member member, Predicate<MemberHealth> isWanted) {
-        Shutdown never = Shutdown.byCode();
-        HealthWaiter.Result result = new HealthWaiter(
-                        () -> balancer.health(member), never::sleepUnlessStopped, never::nanoTime)
-                .until(isWanted, timeout);
-        if (!result.isReached()) {
+            rc.run(command.stream().map(word -> word.replace("{}", member.id())).toArray(String[]::new));
+        } catch (RollcallException e) {
             throw new RollcallException(
-                    ExitCode.TEMPORARY,
-                    member + " is not " + what + " in time (" + result.lastWords() + "); the others are as they were");
+                    ExitCode.TEMPORARY, e.getMessage() + ": " + member.member() + " stays out of " + group, e);
         }
-        Log.of("tg/" + group).info(what, "member", member);
     }
 }

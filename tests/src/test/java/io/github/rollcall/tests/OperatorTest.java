@@ -124,7 +124,7 @@ class OperatorTest {
         Run run = script("drain-node.java", "10.1.0.5").run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(64);
-        assertThat(run.err()).contains("give --vpc");
+        assertThat(run.err()).contains("several VPCs", "name the VPC");
         assertThat(moto.targets(api)).hasSize(1);
         assertThat(moto.targets("other")).hasSize(2);
         Run inOne = script("drain-node.java", "--vpc", vpc, "FD00:0::5").run();
@@ -147,7 +147,7 @@ class OperatorTest {
         assertThat(moto.targets(api)).hasSize(3);
         assertThat(run.err()
                         .lines()
-                        .filter(line -> line.startsWith("tg/"))
+                        .filter(line -> line.matches("tg/.*: (drained|in service) .*"))
                         .map(line -> line.replaceAll("member=.*", "")))
                 .containsExactly(
                         "tg/" + api + ": drained ",
@@ -168,7 +168,7 @@ class OperatorTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
         assertThat(moto.targets(api)).hasSize(1);
-        assertThat(run.err()).contains("cannot be started").contains("stays out of " + api);
+        assertThat(run.err()).contains("no-such-command").contains("stays out of " + api);
     }
 
     @Test
@@ -190,7 +190,7 @@ class OperatorTest {
             assertThat(run.exit()).as("%s", run).isEqualTo(75);
             assertThat(run.err())
                     .contains("is not drained in time (draining")
-                    .containsSubsequence("not drained in time; registering again member=" + id, "registered again");
+                    .containsSubsequence("registered member=" + id, "is not in service in time");
         }
         assertThat(folder.resolve("ran")).doesNotExist();
         assertThat(moto.targets(api)).containsExactly(id + ":8080");
