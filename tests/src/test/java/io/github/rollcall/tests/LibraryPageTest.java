@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,9 +35,7 @@ class LibraryPageTest {
 
     @Test
     void theScriptOfThePageIsComplete() throws IOException {
-        Matcher m = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(PAGE));
-        assertThat(m.find()).isTrue();
-        Path script = Files.writeString(folder.resolve("elb-wait.java"), m.group(1));
+        Path script = Files.writeString(folder.resolve("elb-wait.java"), block("java", "class ElbWait"));
         InProcess elbWait = InProcess.script(script).aws(moto.url());
         String web = moto.classic();
         String id = moto.instance().instanceId();
@@ -133,7 +130,7 @@ class LibraryPageTest {
             sources = files.map(file -> file.getFileName().toString()).toList();
         }
         List<String> nouns = Files.readAllLines(PAGE).stream()
-                .filter(line -> line.startsWith("| `"))
+                .filter(line -> line.matches("\\| `[A-Z].*"))
                 .map(line -> line.split("\\|")[1])
                 .flatMap(cell -> Pattern.compile("`(\\w+)`").matcher(cell).results())
                 .map(found -> found.group(1))

@@ -1,0 +1,32 @@
+package io.github.rollcall.script;
+
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Reads the scripts that the manual prints. */
+final class ManualBlocks {
+    private ManualBlocks() {}
+
+    /** Returns the Java blocks of a page. */
+    static List<String> blocks(String page) throws IOException {
+        return Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(ToolRunner.root().resolve(page)))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    /** Saves the block of the library's page that contains a text, and returns the file. */
+    static Path save(String text, Path file) throws IOException {
+        return Files.writeString(
+                file,
+                blocks("docs/library.md").stream()
+                        .filter(block -> block.contains(text))
+                        .findFirst()
+                        .orElseThrow());
+    }
+}

@@ -1,0 +1,205 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Moto;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Runs the short scripts of the manual in the shell, as they are printed. A first line points {@code rc} at the test's servers. */
+class ManualScriptsTest {
+    private static Moto moto;
+
+    @TempDir
+    private Path folder;
+
+    private final Map<String, String> variables = new HashMap<>(Map.of(
+            "AWS_REGION",
+            Moto.REGION,
+            "AWS_ACCESS_KEY_ID",
+            "AKIAROLLCALLTEST",
+            "AWS_SECRET_ACCESS_KEY",
+            "test",
+            "AWS_ENDPOINT_URL",
+            moto.url().toString(),
+            "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+            "http://127.0.0.1:9"));
+
+    @BeforeAll
+    static void start() {
+        moto = Moto.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        moto.close();
+    }
+
+    private InProcess shell(String name, String... args) throws IOException {
+        Path script = ManualBlocks.save("// " + name, folder.resolve(name));
+        String open = variables.entrySet().stream()
+                .map(entry -> '"' + entry.getKey() + "\", \"" + entry.getValue() + '"')
+                .collect(Collectors.joining(", ", "rc = Rollcall.open(Map.of(", "), \"--aws-timeout=60s\");\n"));
+        // Commands are in the test's folder, which is not the working directory of this process.
+        Files.writeString(script, open + Files.readString(script).replace("\"./", '"' + folder.toString() + "/"));
+        return InProcess.script("Shell").args(script.toString()).args(args);
+    }
+
+    /** Writes a command that appends its arguments to the returned file. */
+    private Path command(String name) throws IOException {
+        Path log = folder.resolve(name + ".log");
+        Path command = Files.writeString(folder.resolve(name), "#!/bin/sh\necho \"ran $*\" >>" + log + "\n");
+        assertThat(command.toFile().setExecutable(true)).isTrue();
+        return log;
+    }
+
+    private String member(String balancer) {
+        String id = moto.instance().instanceId();
+        moto.elb.registerInstancesWithLoadBalancer(
+                request -> request.loadBalancerName(balancer).instances(instance -> instance.instanceId(id)));
+        return id;
+    }
+
+    private static String output(InProcess.Run run) {
+        assertThat(run.exit()).as("%s", run).isZero();
+        return run.out();
+    }
+
+    @Test
+    void everyShortScriptOfTheManualIsRunHere() throws IOException {
+        assertThat(ManualBlocks.blocks("docs/library.md"))
+                .map(block -> block.lines().findFirst().orElseThrow())
+                .filteredOn(line -> line.startsWith("// "))
+                .map(line -> line.substring(3))
+                .containsExactly(
+                        "unhealthy.jsh", "patch.jsh", "on-notice.jsh", "hourly.jsh", "replace.jsh", "overview.jsh");
+        assertThat(ManualBlocks.blocks("README.md")).isNotEmpty().isSubsetOf(ManualBlocks.blocks("docs/library.md"));
+    }
+
+    @Test
+    void unhealthyListsOnlyTheStoppedInstance() throws IOException {
+        String web = moto.classic();
+        member(web);
+        String stopped = member(web);
+        moto.ec2.stopInstances(request -> request.instanceIds(stopped));
+
+        InProcess.Run run = shell("unhealthy.jsh", "elb/" + web).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(run.out())
+                .startsWith("elb/" + web + " " + stopped + " out of service")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void patchTakesTheInstanceOutAndPutsItBack() throws IOException {
+        String web = moto.classic();
+        String id = member(web);
+        Path log = command("patch");
+
+        InProcess.Run run = shell("patch.jsh", id).run();
+
+        output(run);
+        assertThat(run.err()).containsSubsequence(": deregistered", ": drained", ": registered", ": in service");
+        assertThat(log).hasContent("ran " + id);
+        assertThat(moto.members(web)).containsExactly(id);
+    }
+
+    @Test
+    void onNoticeRunsItsCommandOnlyAfterTheNotice() throws IOException {
+        Path log = command("checkpoint");
+        try (MetadataServer metadata = MetadataServer.of("i-0123456789abcdef0", "10.0.0.1")) {
+            variables.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
+            InProcess.Run run = shell("on-notice.jsh").start();
+            await().until(() -> metadata.requests(MetadataServer.SPOT) >= 2);
+            assertThat(log).doesNotExist();
+
+            metadata.spotNotice("terminate", Instant.now().plusSeconds(120));
+
+            assertThat(output(run)).startsWith("spot: ").contains("deadline");
+            assertThat(log).hasContent("ran spot");
+        }
+    }
+
+    @Test
+    void hourlyRunsOnlyOnTheMasterAndOnlyOnce() throws IOException {
+        moto.classic("web");
+        List<String> ids =
+                List.of(member("web"), member("web")).stream().sorted().toList();
+        Path log = command("report");
+        try (EtcdServer etcd = EtcdServer.start();
+                MetadataServer master = MetadataServer.of(ids.get(0), "10.0.0.1")) {
+            variables.put("ETCDCTL_ENDPOINTS", etcd.url().toString());
+            variables.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", master.url().toString());
+            try (Rollcall other = Rollcall.open(variables, "--instance-id", ids.get(1));
+                    Rollcall first = Rollcall.open(variables)) {
+                assertThat(other.master("elb/web").id()).contains(ids.get(0));
+                assertThat(other.onMaster("elb/web", "report", Duration.ofHours(1), () -> {}))
+                        .isFalse();
+
+                assertThat(output(shell("hourly.jsh").run())).isEqualTo("done\n");
+
+                assertThat(log).hasContent("ran ");
+                // This slot is so long that it cannot end between the two calls.
+                Duration slot = Duration.ofDays(18_250);
+                assertThat(first.onMaster("elb/web", "once", slot, () -> {})).isTrue();
+                assertThat(first.onMaster("elb/web", "once", slot, () -> {})).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void replaceLeavesOnlyTheNewKey() throws IOException {
+        try (EtcdServer etcd = EtcdServer.start()) {
+            variables.put("ETCDCTL_ENDPOINTS", etcd.url().toString());
+            etcd.put("/lbManager/elb/us-east-1/web/multiple/i-0aaaaaaa", "");
+
+            InProcess.Run run = shell("replace.jsh", "i-0aaaaaaa", "i-0bbbbbbb").run();
+
+            assertThat(output(run)).isEqualTo("elb/us-east-1/web/multiple/i-0bbbbbbb\n");
+            assertThat(etcd.all("/")).containsOnlyKeys("/lbManager/elb/us-east-1/web/multiple/i-0bbbbbbb");
+        }
+    }
+
+    @Test
+    void overviewListsMembersBackupsAndFailedJobs() throws IOException {
+        String web = moto.classic();
+        String id = member(web);
+        String key = "etcd/20260302T120000.412Z_cdf818194e3a8c32_r2_v3.4.23_5f0c2a7be1d94c63.db";
+        try (EtcdServer etcd = EtcdServer.start();
+                S3Client s3 = moto.client(S3Client.builder())) {
+            variables.put("ETCDCTL_ENDPOINTS", etcd.url().toString());
+            s3.createBucket(request -> request.bucket("backups"));
+            s3.putObject(request -> request.bucket("backups").key(key), RequestBody.fromString("data"));
+            InProcess.Run job = InProcess.script("ClusterCron")
+                    .aws(moto.url())
+                    .args("--endpoints=" + etcd.url(), "--instance-id=" + id, "--job=broken", "--no-overlap")
+                    .args("elb", web, "false")
+                    .run();
+            assertThat(job.exit()).as("%s", job).isEqualTo(1);
+
+            assertThat(output(shell("overview.jsh").run()).lines())
+                    .satisfiesExactly(
+                            member -> assertThat(member).endsWith(" 127.0.0.1"),
+                            backup -> assertThat(backup).isEqualTo("2026-03-02T12:00:00Z revision 2, 4 bytes, " + key),
+                            failed -> assertThat(failed).isEqualTo("broken is failed"));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+
+/** Runs scripts through {@code ./jbang}, with only the dependencies that {@code rollcall-all} brings. */
+class ShellCommandTest {
+    private static final String DEPS = "//DEPS io.github.rollcall:rollcall-parent:" + ToolRunner.version()
+            + "@pom\n//DEPS io.github.rollcall:rollcall-all:" + ToolRunner.version() + "\n";
+
+    private final Moto moto = Moto.shared();
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theShellRunsTheManualsScript() throws IOException {
+        ManualBlocks.save("// unhealthy.jsh", folder.resolve("unhealthy.jsh"));
+
+        Run run = ToolRunner.tool("shell")
+                .aws(moto.url())
+                .args("unhealthy.jsh", "tg/" + moto.targetGroup(TargetTypeEnum.INSTANCE))
+                .start(folder, "");
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out() + run.err()).isEmpty();
+    }
+
+    @Test
+    void aJshFileThatFailsExitsWithTheErrorsCode() throws IOException {
+        Path script = Files.writeString(
+                folder.resolve("my task.jsh"),
+                DEPS + "import io.github.rollcall.script.*\nRollcall.open().members(args[0])\nSystem.out.println(1)\n");
+
+        Run run = ToolRunner.tool(script.toString())
+                .aws(moto.url())
+                .args("elb/missing")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).hasLineCount(1);
+        assertThat(run.out()).isEmpty();
+    }
+
+    @Test
+    void aJavaFileThatFailsExitsWithTheErrorsCode() throws IOException {
+        Path script = ManualBlocks.save("class Unhealthy", folder.resolve("Unhealthy.java"));
+
+        Run run = ToolRunner.tool(script.toString())
+                .aws(moto.url())
+                .args("elb/missing")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).startsWith("rollcall: error: ").hasLineCount(1);
+    }
+
+    @Test
+    void aJavaFileExitsAlthoughItClosesNothing() throws IOException {
+        Path script = Files.writeString(
+                folder.resolve("Forgetful.java"),
+                DEPS
+                        + """
+                        class Forgetful {
+                            public static void main(String[] args) {
+                                var rc = io.github.rollcall.script.Rollcall.open();
+                                System.out.println(rc.keys() + " " + rc.members(args[0]) + " " + rc.differences());
+                            }
+                        }
+                        """);
+        try (EtcdServer etcd = EtcdServer.start()) {
+            Run run = ToolRunner.tool(script.toString())
+                    .aws(moto.url())
+                    .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                    .args("elb/" + moto.classic())
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.out()).isEqualTo("[] [] []\n");
+        }
+    }
+}
