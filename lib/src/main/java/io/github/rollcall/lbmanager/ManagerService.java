@@ -6,6 +6,7 @@ import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.keys.SimilarPathWarner;
 import io.github.rollcall.lbmanager.internal.leadership.Activation;
 import io.github.rollcall.lbmanager.internal.leadership.Leadership;
 import io.github.rollcall.lbmanager.internal.leadership.StepDownPolicy;
@@ -63,6 +64,7 @@ public final class ManagerService implements Monitored {
     private final Threads threads;
     private final KeyIndex desired;
     private final PrefixWatcher watcher;
+    private final SimilarPathWarner similarPaths;
     private final Leadership leadership;
     private final ManagerStateStore store;
     private final EtcdRestoreGuard restoreGuard;
@@ -94,6 +96,7 @@ public final class ManagerService implements Monitored {
         resync = how.timing.resync;
         threads = new Threads(shutdown::fail);
         desired = new KeyIndex(configPath);
+        similarPaths = new SimilarPathWarner(etcd, configPath);
         watcher = new PrefixWatcher(etcd, configPath + "/", resync, this::keysChanged, this::etcdReset);
         leadership = how.ha()
                 ? new Leadership.Elected(etcd, ManagerStateStore.key(configPath, "leader"), how.timing.ttl)
@@ -126,6 +129,7 @@ public final class ManagerService implements Monitored {
         var unused = (leadership.isContested() ? keysLoaded : firstActive)
                 .thenRun(() -> threads.watched(() -> becomeReady(monitoring)));
         unused = keysLoaded.thenRun(() -> threads.start("v2-hint", this::warnAboutV2Keys));
+        unused = keysLoaded.thenRun(() -> threads.start("similar-paths", this::watchSimilarPaths));
         leadership.start(activation, threads);
         Thread watching = threads.start("etcd", watcher::run);
         threads.watched(() -> {
@@ -159,6 +163,7 @@ public final class ManagerService implements Monitored {
         phase = Phase.RUNNING_ONCE;
         watcher.readOnce();
         warnAboutV2Keys();
+        similarPaths.search();
         loop.resume(loadRecords());
         CompletableFuture<Void> settled = loop.whenSettled();
         shutdown.onRequest(() -> settled.complete(null));
@@ -211,6 +216,13 @@ public final class ManagerService implements Monitored {
                 status.showWhileThereAreNoKeys(hint);
             });
         }
+    }
+
+    /** A mistyped path is most likely while there are no keys, so the search is repeated less often afterwards. */
+    private void watchSimilarPaths() {
+        do {
+            similarPaths.search();
+        } while (shutdown.sleepUnlessStopped(desired.isEmpty() ? resync : resync.multipliedBy(10)));
     }
 
     private void etcdReset(String reason) {

@@ -7,6 +7,7 @@ import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.keys.SimilarPathWarner;
 import io.github.rollcall.lbmanager.internal.reconcile.Lane;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
@@ -85,7 +86,8 @@ public final class Survey {
     }
 
     /**
-     * Reads etcd and AWS like the constructor. If there are no keys, it also warns about keys in etcd's v2 API.
+     * Reads etcd and AWS like the constructor. It also warns about keys below a nearly identical path and, if there are no keys,
+     * about keys in etcd's v2 API.
      *
      * @throws RollcallException if etcd cannot be read
      */
@@ -94,6 +96,7 @@ public final class Survey {
         if (survey.desired.isEmpty()) {
             V2Hint.find(keys.etcdOptions(), keys.path()).ifPresent(Log.of("lbmanager")::warn);
         }
+        new SimilarPathWarner(etcd, keys.path()).search();
         return survey;
     }
 
