@@ -14,6 +14,7 @@
 //DEPS net.java.dev.jna:jna
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lbmanager.*;
 import io.github.rollcall.lifecycle.HookOptions;
@@ -85,17 +86,24 @@ class LbManager extends Tool {
         @Mixin
         private MonitoringOptions monitoring;
 
+        @Mixin
+        private CheckOptions.WithJson check;
+
         @Option(names = "--once", description = "Update every load balancer once, and exit.")
         private boolean once;
 
-        @Option(names = "--dry-run", description = "Print the changes without making them, and exit.")
+        @Option(names = "--dry-run", description = "Print the changes and exit. It does not test permissions; --check does.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
             check(!once || !how.ha(), "--once cannot be used with --ha");
             how.rules();
+            if (check.isRequested()) {
+                return new ManagerCheck(check, keys, balancers).run(how);
+            }
             if (dryRun) {
+                noteDryRun();
                 int code = survey(balancers).printPlan(how.changes(), System.out);
                 return code == Survey.SOMETHING ? ExitCode.OK : code;
             }
@@ -205,15 +213,22 @@ class LbManager extends Tool {
         @Mixin
         private HookOptions hooks;
 
-        @Option(names = "--dry-run", description = "Print the key, check the lifecycle hooks, and exit.")
+        @Mixin
+        private CheckOptions.WithJson check;
+
+        @Option(names = "--dry-run", description = "Print the key, check the lifecycle hooks, and exit. It does not test other permissions; --check does.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
+            if (check.isRequested()) {
+                return new ManagerCheck(check, keys, balancers).announce(key, waits, leave, hooks);
+            }
             String whole = whole();
             Announcer announcer = new Announcer(whole, balancers, leave, hooks, stopOnSignals());
             if (dryRun) {
                 announcer.checkHooks();
+                noteDryRun();
                 System.out.println("would put " + keys.path() + "/" + whole);
                 return ExitCode.OK;
             }
@@ -292,6 +307,10 @@ class LbManager extends Tool {
     abstract static class Subcommand extends Tool {
         @Mixin
         ManagerOptions.Keys keys;
+
+        void noteDryRun() {
+            Log.of("lbmanager").info("--dry-run does not test permissions; use --check for that");
+        }
 
         Survey survey(ManagerOptions.LoadBalancers balancers) {
             try (EtcdConnection etcd = keys.connect()) {

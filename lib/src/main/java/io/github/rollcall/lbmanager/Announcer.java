@@ -134,12 +134,7 @@ public final class Announcer implements Monitored {
         Announcement running = new Announcement(
                 new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
                 new MemberWait(new ApiMemberSource(apis), DnsChangeLog.in(etcd, configPath), System::nanoTime),
-                new Announcement.Waits(
-                        waits.untilInService ? Announcement.Readiness.IN_SERVICE : Announcement.Readiness.KEY_WRITTEN,
-                        launchHook,
-                        waits.timing.ttl,
-                        waits.drainTimeout,
-                        waits.linger),
+                waits(waits, launchHook),
                 lifecycle,
                 shutdown,
                 monitoring);
@@ -149,6 +144,12 @@ public final class Announcer implements Monitored {
             monitoring.start(this);
             return running.run();
         }
+    }
+
+    static Announcement.Waits waits(ManagerOptions.Waits options, Announcement.LaunchHook launchHook) {
+        return new Announcement.Waits(
+                options.untilInService ? Announcement.Readiness.IN_SERVICE : Announcement.Readiness.KEY_WRITTEN,
+                launchHook, options.timing.ttl, options.drainTimeout, options.linger);
     }
 
     @Override

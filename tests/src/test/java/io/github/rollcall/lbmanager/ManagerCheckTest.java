@@ -1,0 +1,220 @@
+package io.github.rollcall.lbmanager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.CheckProof;
+import io.github.rollcall.harness.CheckReport;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.IamPolicy;
+import io.github.rollcall.harness.IamProxy;
+import io.github.rollcall.harness.IamProxy.Response;
+import io.github.rollcall.harness.IamRequest;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.HostedZone;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.StrictAws;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.services.route53.Route53Client;
+import software.amazon.awssdk.services.route53.model.ChangeAction;
+import software.amazon.awssdk.services.route53.model.ResourceRecord;
+
+/** Tests {@code --check} of the daemon and of {@code announce}, and the daemon's warning about similar paths. */
+class ManagerCheckTest {
+    private static final String ID = "i-0123456789abcdef0";
+    private static final String NOBODY = "i-00000000000000000";
+    private static final String WEB = "elb/us-east-1/web";
+    private static final String API = "alb/us-east-1/api";
+    private static final String WWW = "route53/us-east-1/Z1/www.example.com";
+    private static final String BALANCERS =
+            """
+            <DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancers><member><AvailabilityZones><member>
+            <ZoneName>us-east-1a</ZoneName></member></AvailabilityZones></member></LoadBalancers></DescribeLoadBalancersResult>
+            </DescribeLoadBalancersResponse>
+            """;
+
+    private final EtcdServer etcd = EtcdServer.start();
+    private final StrictAws aws = StrictAws.inRealTime().withoutLimits().notRunning(NOBODY);
+    private final Balancer web = aws.classic("web").with("i-1", "i-2");
+    private final Balancer api = aws.targetGroup("api").with("i-1", "i-2").deregistrationDelay(Duration.ofSeconds(30));
+    private final HostedZone zone = aws.zone("Z1");
+    private final MetadataServer metadata = MetadataServer.of(ID, "10.0.0.5")
+            .with("/latest/meta-data/mac", "0e:00:00:00:00:01")
+            .with("/latest/meta-data/network/interfaces/macs/0e:00:00:00:00:01/vpc-id", "vpc-0123456789abcdef0")
+            .with("/latest/meta-data/placement/availability-zone", "us-east-1a");
+    private final IamProxy iam = IamProxy.before(aws.url())
+            .answer(
+                    "elasticloadbalancing:DescribeLoadBalancers",
+                    request -> request.body().contains("LoadBalancerArns") ? new Response(200, BALANCERS) : null)
+            .answer(
+                    "route53:ChangeResourceRecordSets",
+                    request -> request.body().contains("example.org")
+                            ? Response.error(400, "InvalidChangeBatch", "RRSet with DNS name x is not permitted in zone example.com.")
+                            : null);
+
+    @AfterEach
+    void stop() {
+        iam.close();
+        aws.close();
+        metadata.close();
+        etcd.close();
+    }
+
+    private InProcess lbmanager(String... args) {
+        return InProcess.script("LbManager")
+                .aws(iam.url())
+                .on(metadata)
+                .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
+                .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                .args(args)
+                .args("--aws-timeout", "20s");
+    }
+
+    private InProcess check(String... args) {
+        return lbmanager(args).args("--check", "--json");
+    }
+
+    private void put(String... keys) {
+        List.of(keys).forEach(key -> etcd.put(key.contains("anager/") ? key : "/lbManager/" + key, ""));
+    }
+
+    private List<Object> state() {
+        return List.of(web.registered(), api.registered(), zone.listed("www.example.com"), etcd.revision());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"elb, " + WEB + ", i-1", "alb, " + API + ", i-1", "route53, " + WWW + ", 10.0.0.1"})
+    void everyActionOfAPolicyIsTestedAndNothingChanges(String type, String balancer, String member) {
+        aws.client(Route53Client.class).changeResourceRecordSets(r -> r.hostedZoneId("Z1")
+                .changeBatch(b -> b.changes(c -> c.action(ChangeAction.CREATE)
+                        .resourceRecordSet(set -> set.name("www.example.com").type("A").ttl(60L)
+                                .resourceRecords(ResourceRecord.builder().value("192.0.2.1").build())))));
+        put(balancer + "/single/" + member);
+        IamPolicy policy = IamPolicy.of("lbmanager-" + type)
+                .with("LOAD_BALANCER", "web").with("TARGET_GROUP", "api").with("ZONE_ID", "Z1");
+        InProcess daemon = check("--ha", "--switch-timeout", "10m");
+        InProcess announce = check("announce", API + "/multiple", "--wait");
+        // The stand-in's classic load balancer has no listener, which fails the check of announce.
+        CheckProof proof = new CheckProof(iam, policy, this::state).except("elasticloadbalancing:DescribeLoadBalancerAttributes");
+
+        List<IamRequest> requests = type.equals("alb") ? proof.verify(daemon, announce) : proof.verify(daemon);
+
+        assertThat(requests)
+                .filteredOn(IamRequest::isWrite)
+                .isNotEmpty()
+                .allMatch(request -> request.body().contains(NOBODY) || request.body().contains("rollcall-check-"));
+    }
+
+    @Test
+    void announceNamesTheActionForTheClassicDrainTime() {
+        String action = "elasticloadbalancing:DescribeLoadBalancerAttributes";
+        iam.enforce(IamPolicy.of("lbmanager-elb").without(action));
+
+        CheckReport.Row row = CheckReport.of(check("announce", WEB + "/multiple", "--wait").run()).row(WEB + " drain");
+
+        assertThat(row.result()).isEqualTo("not checked");
+        assertThat(row.detail()).contains(action);
+    }
+
+    @Test
+    void everyMistakeIsReportedInOneRun() {
+        api.with("i-3").failHealthChecks("i-3");
+        put(API + "/multiple/i-1", API + "/multiple/10.0.0.9", "elb/us-east-1/wbe/multiple/i-1", WEB + "/both/i-1");
+        put("route53/us-east-1/Z1/www.example.org/multiple/10.0.0.1", "/lbmanager/" + WEB + "/multiple/i-2");
+
+        CheckReport report = CheckReport.of(check().run());
+
+        assertThat(report.exit()).isEqualTo(78);
+        assertThat(report.with("failed"))
+                .extracting(CheckReport.Row::check)
+                .containsExactlyInAnyOrder(
+                        "malformed keys", API + " target type", "elb/us-east-1/wbe members",
+                        "route53/us-east-1/Z1/www.example.org change");
+        assertThat(report.row(API + " members").detail())
+                .isEqualTo("lbmanager would deregister i-2:8080 (in service), i-3:8080 (out of service)");
+        assertThat(report.row("similar paths").detail()).contains("below /lbmanager are ignored");
+        assertThat(CheckReport.of(check("--policy", "owned").run()).row(API + " members").result()).isEqualTo("ok");
+    }
+
+    @Test
+    void manyLoadBalancersAreAllProbed() {
+        for (int i = 0; i < 10; i++) {
+            aws.targetGroup("api" + i);
+            put(API + i + "/multiple/i-1");
+        }
+
+        CheckReport report = CheckReport.of(check().run());
+
+        assertThat(report.with("ok")).filteredOn(row -> row.check().endsWith(" deregister")).hasSize(10);
+    }
+
+    @Test
+    void withoutEtcdAwsIsStillChecked() {
+        CheckReport report = CheckReport.of(check().env("ETCDCTL_ENDPOINTS", "http://127.0.0.1:" + Servers.freePort()).run());
+
+        assertThat(report.exit()).isEqualTo(69);
+        assertThat(report.row("AWS identity").result()).isEqualTo("ok");
+        assertThat(report.row("load balancers").result()).isEqualTo("not checked");
+    }
+
+    @Test
+    void announceChecksItsTargetAndItsHooks() {
+        ScalingInstance instance = aws.group("fleet").terminationHook("drain", Duration.ofHours(1)).instance(ID).on(metadata);
+        instance.launch();
+        List<Object> before = state();
+
+        CheckReport report = CheckReport.of(
+                check("announce", API + "/multiple", "--termination-hook", "drain", "--drain-timeout", "20s").run());
+
+        assertThat(report.exit()).as("%s", report).isZero();
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("lbmanager", API + " drain");
+        assertThat(report.with("not checked")).extracting(CheckReport.Row::check).containsExactly(API + " register");
+        assertThat(report.row("hook/drain complete").result()).isEqualTo("ok");
+        assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void announceFindsAMistypedNameOnlyWithAccessToAws() {
+        InProcess mistyped = check("announce", "alb/us-east-1/aip/multiple");
+        assertThat(mistyped.run().exit()).isEqualTo(78);
+        assertThat(check("announce", "alb/us-east-1/api/both").run().exit()).isEqualTo(64);
+
+        iam.enforce(IamPolicy.of());
+        CheckReport report = CheckReport.of(mistyped.run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.row("alb/us-east-1/aip").result()).isEqualTo("not checked");
+        assertThat(mistyped.args("--wait").run().exit()).isEqualTo(77);
+    }
+
+    @Test
+    void aDryRunSaysThatItTestsNoPermissions() {
+        assertThat(lbmanager("--dry-run").run().err()).contains("does not test permissions");
+        assertThat(lbmanager("announce", API + "/multiple", "--dry-run").run().err()).contains("does not test permissions");
+    }
+
+    @Test
+    void theDaemonWarnsOnceAboutEachSimilarPath() {
+        String key = "/" + WEB + "/multiple/i-1";
+        List<String> similar = List.of("/lbmanager", "lbManager", "//lbManager", "/lb-manager", "/lbManagr");
+        Stream.concat(similar.stream(), Stream.of("/lbManager2", "/other", "/gr\u00f6\u00dfe")).forEach(path -> etcd.put(path + key, ""));
+        List.of("/rollcall/lbmanager/lbManager2/cluster", "/lbManagers/notes", "/lbmanager", "/a\tb").forEach(other -> etcd.put(other, ""));
+
+        try (InProcess.Run daemon = lbmanager("--resync", "200ms").start()) {
+            daemon.says("are ignored", similar.size());
+            etcd.put("/LBManager" + key, "");
+            daemon.says("below /LBManager are ignored");
+
+            assertThat(daemon.count("are ignored")).isEqualTo(similar.size() + 1);
+            similar.forEach(path -> assertThat(daemon.err()).contains("below " + path + " are ignored"));
+        }
+    }
+}
