@@ -92,20 +92,15 @@ class LbManager extends Tool {
         @Option(names = "--once", description = "Update every load balancer once, and exit.")
         private boolean once;
 
-        @Option(names = "--dry-run", description = "Print the changes and exit. It does not test permissions; --check does.")
+        @Option(names = "--dry-run", description = "Print the changes and exit. Use --check for permissions.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
             check(!once || !how.ha(), "--once cannot be used with --ha");
             how.rules();
-            if (check.isRequested()) {
+            if (check.isRequested() || dryRun) {
                 return new ManagerCheck(check, keys, balancers).run(how);
-            }
-            if (dryRun) {
-                noteDryRun();
-                int code = survey(balancers).printPlan(how.changes(), System.out);
-                return code == Survey.SOMETHING ? ExitCode.OK : code;
             }
             try (EtcdConnection etcd = keys.connect()) {
                 ManagerService service = new ManagerService(how, keys, balancers, etcd, stopOnSignals());
@@ -216,32 +211,18 @@ class LbManager extends Tool {
         @Mixin
         private CheckOptions.WithJson check;
 
-        @Option(names = "--dry-run", description = "Print the key, check the lifecycle hooks, and exit. It does not test other permissions; --check does.")
+        @Option(names = "--dry-run", description = "Print the key, check the hooks, and exit. Use --check for permissions.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
-            if (check.isRequested()) {
+            if (check.isRequested() || dryRun) {
                 return new ManagerCheck(check, keys, balancers).announce(key, waits, leave, hooks);
             }
-            String whole = whole();
+            String whole = Announcer.wholeKey(key, keys, balancers::instance);
             Announcer announcer = new Announcer(whole, balancers, leave, hooks, stopOnSignals());
-            if (dryRun) {
-                announcer.checkHooks();
-                noteDryRun();
-                System.out.println("would put " + keys.path() + "/" + whole);
-                return ExitCode.OK;
-            }
             try (EtcdConnection etcd = keys.connect()) {
                 return announcer.run(etcd, keys.path(), waits, monitoring.monitoring());
-            }
-        }
-
-        private String whole() {
-            try {
-                return Announcer.withMember(keys.relative(key.strip()), balancers::instance);
-            } catch (IllegalArgumentException e) {
-                throw usage("KEY is '" + key + "': " + e.getMessage());
             }
         }
     }
@@ -251,8 +232,7 @@ class LbManager extends Tool {
             header = "Deletes all keys, so that every member of every managed load balancer is deregistered.",
             description = "%nWarning: lbmanager then empties these load balancers and deletes these DNS records,"
                     + " immediately if it is running and otherwise at its next start. Only its --policy, --min-members"
-                    + " and --max-removals can keep members. If you type purge at a prompt, it asks for confirmation."
-                    + " In a script, it does not ask.",
+                    + " and --max-removals can keep members. If typed at a prompt, purge asks for confirmation.",
             exitCodeList = {
                 "0:success",
                 "64:invalid option",
@@ -307,10 +287,6 @@ class LbManager extends Tool {
     abstract static class Subcommand extends Tool {
         @Mixin
         ManagerOptions.Keys keys;
-
-        void noteDryRun() {
-            Log.of("lbmanager").info("--dry-run does not test permissions; use --check for that");
-        }
 
         Survey survey(ManagerOptions.LoadBalancers balancers) {
             try (EtcdConnection etcd = keys.connect()) {

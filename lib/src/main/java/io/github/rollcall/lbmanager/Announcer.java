@@ -21,6 +21,7 @@ import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.util.List;
 import java.util.function.Supplier;
@@ -103,6 +104,19 @@ public final class Announcer implements Monitored {
                     "this instance's address is not known: add it to KEY, or use --private-ip");
         }
         return text + "/" + balancer.parseMember(member);
+    }
+
+    /**
+     * Returns the whole key for the argument of {@code announce}, which may begin with the path and may lack the member.
+     *
+     * @throws RollcallException with the exit code for usage errors, if the key is malformed
+     */
+    public static String wholeKey(String argument, ManagerOptions.Keys keys, Supplier<InstanceIdentity> instance) {
+        try {
+            return withMember(keys.relative(argument.strip()), instance);
+        } catch (IllegalArgumentException e) {
+            throw new RollcallException(ExitCode.USAGE, "KEY is '" + argument + "': " + e.getMessage(), e);
+        }
     }
 
     /**

@@ -14,13 +14,17 @@ import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.tool.ExitCode;
-import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs {@code --check} for lbmanager's commands. Each method prints the report on stdout and returns the exit code. */
+/**
+ * Tries a command line without changing anything. It runs {@code --check} if the options request that, and {@code --dry-run}
+ * otherwise. Each method prints its result on stdout and returns the exit code.
+ */
 @NullMarked
 public final class ManagerCheck {
     private final CheckOptions options;
@@ -36,6 +40,24 @@ public final class ManagerCheck {
 
     /** Checks {@code lbmanager run}. */
     public int run(ManagerOptions.Running how) {
+        return options.isRequested() ? check(how) : dryRun(how);
+    }
+
+    private int dryRun(ManagerOptions.Running how) {
+        Survey survey;
+        try (EtcdConnection etcd = keys.connect()) {
+            survey = Survey.of(etcd, keys, balancers);
+        }
+        int code = survey.printPlan(how.changes(), System.out);
+        logLimitOfDryRun();
+        return code == Survey.SOMETHING ? ExitCode.OK : code;
+    }
+
+    private static void logLimitOfDryRun() {
+        Log.of("lbmanager").info("--dry-run does not test permissions; use --check for that");
+    }
+
+    private int check(ManagerOptions.Running how) {
         String path = keys.path();
         DaemonCheck check = new DaemonCheck(balancers.clients(), balancers.apis(), balancers.identity().metadata(), how.rules());
         return Checklist.run(
@@ -58,8 +80,20 @@ public final class ManagerCheck {
      * @throws RollcallException with the exit code for usage errors, if the key is malformed
      */
     public int announce(String text, ManagerOptions.Waits waits, LeaveOptions leave, HookOptions hooks) {
+        return options.isRequested() ? check(text, waits, leave, hooks) : dryRun(text, leave, hooks);
+    }
+
+    private int dryRun(String text, LeaveOptions leave, HookOptions hooks) {
+        String whole = Announcer.wholeKey(text, keys, balancers::instance);
+        new Announcer(whole, balancers, leave, hooks, Shutdown.byCode()).checkHooks();
+        System.out.println("would put " + keys.path() + "/" + whole);
+        logLimitOfDryRun();
+        return ExitCode.OK;
+    }
+
+    private int check(String text, ManagerOptions.Waits waits, LeaveOptions leave, HookOptions hooks) {
         String path = keys.path();
-        AnnounceCheck.Key key = parse(keys.relative(text.strip()));
+        AnnounceCheck.Key key = parse(text);
         AnnounceCheck check = new AnnounceCheck(
                 balancers.clients(),
                 balancers.apis(),
@@ -72,13 +106,10 @@ public final class ManagerCheck {
     }
 
     /** The syntax is validated without the metadata service, whose failure belongs in the report. */
-    private AnnounceCheck.Key parse(String text) {
-        try {
-            String example = Announcer.withMember(text, () -> new InstanceIdentity("i-0", "10.0.0.1", "", null));
-            return new AnnounceCheck.Key(
-                    MemberKey.parse(example).balancer(), () -> Announcer.withMember(text, balancers::instance), example.equals(text));
-        } catch (IllegalArgumentException e) {
-            throw new RollcallException(ExitCode.USAGE, "KEY is '" + text + "': " + e.getMessage(), e);
-        }
+    private AnnounceCheck.Key parse(String argument) {
+        String example = Announcer.wholeKey(argument, keys, () -> new InstanceIdentity("i-0", "10.0.0.1", "", null));
+        String text = keys.relative(argument.strip());
+        return new AnnounceCheck.Key(
+                MemberKey.parse(example).balancer(), () -> Announcer.withMember(text, balancers::instance), example.equals(text));
     }
 }
