@@ -211,7 +211,9 @@ class LbManager extends Tool {
         @Mixin
         private CheckOptions.WithJson check;
 
-        @Option(names = "--dry-run", description = "Print the key, check the hooks, and exit. Use --check for permissions.")
+        @Option(
+                names = "--dry-run",
+                description = "Print the key, check the hooks, and exit. Use --check for permissions.")
         private boolean dryRun;
 
         @Override

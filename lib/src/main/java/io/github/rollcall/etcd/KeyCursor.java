@@ -21,7 +21,11 @@ public final class KeyCursor {
      * @throws RollcallException if etcd cannot be read, or does not allow reading the whole range
      */
     public Optional<String> first(String from, String end) {
-        GetOption option = GetOption.builder().withRange(EtcdConnection.bytes(end)).withKeysOnly(true).withLimit(1).build();
+        GetOption option = GetOption.builder()
+                .withRange(EtcdConnection.bytes(end))
+                .withKeysOnly(true)
+                .withLimit(1)
+                .build();
         return etcd.ask(client -> client.getKVClient().get(EtcdConnection.bytes(from), option)).getKvs().stream()
                 .findFirst()
                 .map(found -> found.getKey().toString(StandardCharsets.UTF_8));

@@ -163,7 +163,10 @@ public final class Announcer implements Monitored {
     static Announcement.Waits waits(ManagerOptions.Waits options, Announcement.LaunchHook launchHook) {
         return new Announcement.Waits(
                 options.untilInService ? Announcement.Readiness.IN_SERVICE : Announcement.Readiness.KEY_WRITTEN,
-                launchHook, options.timing.ttl, options.drainTimeout, options.linger);
+                launchHook,
+                options.timing.ttl,
+                options.drainTimeout,
+                options.linger);
     }
 
     @Override

@@ -59,18 +59,24 @@ public final class ManagerCheck {
 
     private int check(ManagerOptions.Running how) {
         String path = keys.path();
-        DaemonCheck check = new DaemonCheck(balancers.clients(), balancers.apis(), balancers.identity().metadata(), how.rules());
+        DaemonCheck check = new DaemonCheck(
+                balancers.clients(), balancers.apis(), balancers.identity().metadata(), how.rules());
         return Checklist.run(
-                options, list -> check.addTo(list, keys.etcdOptions(), path, ManagerStateStore.key(path, ""), this::read));
+                options,
+                list -> check.addTo(list, keys.etcdOptions(), path, ManagerStateStore.key(path, ""), this::read));
     }
 
     private StoredState read(EtcdConnection etcd) {
         KeyIndex index = new KeyIndex(keys.path());
-        PrefixWatcher watcher = new PrefixWatcher(etcd, keys.path() + "/", Duration.ofMinutes(1), index::apply, reason -> {});
+        PrefixWatcher watcher =
+                new PrefixWatcher(etcd, keys.path() + "/", Duration.ofMinutes(1), index::apply, reason -> {});
         watcher.readOnce();
         ManagerStateStore store = new ManagerStateStore(etcd, keys.path(), UnaryOperator.identity());
         return new StoredState(
-                index, store.managed(), Optional.ofNullable(EtcdRestoreGuard.reason(store.cluster(), watcher.state().cluster())));
+                index,
+                store.managed(),
+                Optional.ofNullable(
+                        EtcdRestoreGuard.reason(store.cluster(), watcher.state().cluster())));
     }
 
     /**
@@ -98,11 +104,13 @@ public final class ManagerCheck {
                 balancers.clients(),
                 balancers.apis(),
                 balancers.identity(),
-                Announcer.waits(waits, hooks.hasLaunchHook() ? Announcement.LaunchHook.WAITING : Announcement.LaunchHook.NONE),
+                Announcer.waits(
+                        waits, hooks.hasLaunchHook() ? Announcement.LaunchHook.WAITING : Announcement.LaunchHook.NONE),
                 leave,
                 hooks);
         return Checklist.run(
-                options, list -> check.addTo(list, keys.etcdOptions(), path, ManagerStateStore.key(path, "cluster"), key));
+                options,
+                list -> check.addTo(list, keys.etcdOptions(), path, ManagerStateStore.key(path, "cluster"), key));
     }
 
     /** The syntax is validated without the metadata service, whose failure belongs in the report. */
@@ -110,6 +118,8 @@ public final class ManagerCheck {
         String example = Announcer.wholeKey(argument, keys, () -> new InstanceIdentity("i-0", "10.0.0.1", "", null));
         String text = keys.relative(argument.strip());
         return new AnnounceCheck.Key(
-                MemberKey.parse(example).balancer(), () -> Announcer.withMember(text, balancers::instance), example.equals(text));
+                MemberKey.parse(example).balancer(),
+                () -> Announcer.withMember(text, balancers::instance),
+                example.equals(text));
     }
 }

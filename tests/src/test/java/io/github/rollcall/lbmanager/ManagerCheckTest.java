@@ -57,7 +57,10 @@ class ManagerCheckTest {
             .answer(
                     "route53:ChangeResourceRecordSets",
                     request -> request.body().contains("example.org")
-                            ? Response.error(400, "InvalidChangeBatch", "RRSet with DNS name x is not permitted in zone example.com.")
+                            ? Response.error(
+                                    400,
+                                    "InvalidChangeBatch",
+                                    "RRSet with DNS name x is not permitted in zone example.com.")
                             : null);
 
     @AfterEach
@@ -94,23 +97,30 @@ class ManagerCheckTest {
     @CsvSource({"elb, " + WEB + ", i-1", "alb, " + API + ", i-1", "route53, " + WWW + ", 10.0.0.1"})
     void everyActionOfAPolicyIsTestedAndNothingChanges(String type, String balancer, String member) {
         aws.client(Route53Client.class).changeResourceRecordSets(r -> r.hostedZoneId("Z1")
-                .changeBatch(b -> b.changes(c -> c.action(ChangeAction.CREATE)
-                        .resourceRecordSet(set -> set.name("www.example.com").type("A").ttl(60L)
-                                .resourceRecords(ResourceRecord.builder().value("192.0.2.1").build())))));
+                .changeBatch(b -> b.changes(c -> c.action(ChangeAction.CREATE).resourceRecordSet(set -> set.name(
+                                "www.example.com")
+                        .type("A")
+                        .ttl(60L)
+                        .resourceRecords(
+                                ResourceRecord.builder().value("192.0.2.1").build())))));
         put(balancer + "/single/" + member);
         IamPolicy policy = IamPolicy.of("lbmanager-" + type)
-                .with("LOAD_BALANCER", "web").with("TARGET_GROUP", "api").with("ZONE_ID", "Z1");
+                .with("LOAD_BALANCER", "web")
+                .with("TARGET_GROUP", "api")
+                .with("ZONE_ID", "Z1");
         InProcess daemon = check("--ha", "--switch-timeout", "10m");
         InProcess announce = check("announce", API + "/multiple", "--wait");
         // The stand-in's classic load balancer has no listener, which fails the check of announce.
-        CheckProof proof = new CheckProof(iam, policy, this::state).except("elasticloadbalancing:DescribeLoadBalancerAttributes");
+        CheckProof proof =
+                new CheckProof(iam, policy, this::state).except("elasticloadbalancing:DescribeLoadBalancerAttributes");
 
         List<IamRequest> requests = type.equals("alb") ? proof.verify(daemon, announce) : proof.verify(daemon);
 
         assertThat(requests)
                 .filteredOn(IamRequest::isWrite)
                 .isNotEmpty()
-                .allMatch(request -> request.body().contains(NOBODY) || request.body().contains("rollcall-check-"));
+                .allMatch(request ->
+                        request.body().contains(NOBODY) || request.body().contains("rollcall-check-"));
     }
 
     @Test
@@ -118,7 +128,9 @@ class ManagerCheckTest {
         String action = "elasticloadbalancing:DescribeLoadBalancerAttributes";
         iam.enforce(IamPolicy.of("lbmanager-elb").without(action));
 
-        CheckReport.Row row = CheckReport.of(check("announce", WEB + "/multiple", "--wait").run()).row(WEB + " drain");
+        CheckReport.Row row = CheckReport.of(
+                        check("announce", WEB + "/multiple", "--wait").run())
+                .row(WEB + " drain");
 
         assertThat(row.result()).isEqualTo("not checked");
         assertThat(row.detail()).contains(action);
@@ -136,12 +148,17 @@ class ManagerCheckTest {
         assertThat(report.with("failed"))
                 .extracting(CheckReport.Row::check)
                 .containsExactlyInAnyOrder(
-                        "malformed keys", API + " target type", "elb/us-east-1/wbe members",
+                        "malformed keys",
+                        API + " target type",
+                        "elb/us-east-1/wbe members",
                         "route53/us-east-1/Z1/www.example.org change");
         assertThat(report.row(API + " members").detail())
                 .isEqualTo("lbmanager would deregister i-2:8080 (in service), i-3:8080 (out of service)");
         assertThat(report.row("similar paths").detail()).contains("below /lbmanager are ignored");
-        assertThat(CheckReport.of(check("--policy", "owned").run()).row(API + " members").result()).isEqualTo("ok");
+        assertThat(CheckReport.of(check("--policy", "owned").run())
+                        .row(API + " members")
+                        .result())
+                .isEqualTo("ok");
     }
 
     @Test
@@ -153,12 +170,15 @@ class ManagerCheckTest {
 
         CheckReport report = CheckReport.of(check().run());
 
-        assertThat(report.with("ok")).filteredOn(row -> row.check().endsWith(" deregister")).hasSize(10);
+        assertThat(report.with("ok"))
+                .filteredOn(row -> row.check().endsWith(" deregister"))
+                .hasSize(10);
     }
 
     @Test
     void withoutEtcdAwsIsStillChecked() {
-        CheckReport report = CheckReport.of(check().env("ETCDCTL_ENDPOINTS", "http://127.0.0.1:" + Servers.freePort()).run());
+        CheckReport report = CheckReport.of(check().env("ETCDCTL_ENDPOINTS", "http://127.0.0.1:" + Servers.freePort())
+                .run());
 
         assertThat(report.exit()).isEqualTo(69);
         assertThat(report.row("AWS identity").result()).isEqualTo("ok");
@@ -167,16 +187,24 @@ class ManagerCheckTest {
 
     @Test
     void announceChecksItsTargetAndItsHooks() {
-        ScalingInstance instance = aws.group("fleet").terminationHook("drain", Duration.ofHours(1)).instance(ID).on(metadata);
+        ScalingInstance instance = aws.group("fleet")
+                .terminationHook("drain", Duration.ofHours(1))
+                .instance(ID)
+                .on(metadata);
         instance.launch();
         List<Object> before = state();
 
         CheckReport report = CheckReport.of(
-                check("announce", API + "/multiple", "--termination-hook", "drain", "--drain-timeout", "20s").run());
+                check("announce", API + "/multiple", "--termination-hook", "drain", "--drain-timeout", "20s")
+                        .run());
 
         assertThat(report.exit()).as("%s", report).isZero();
-        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("lbmanager", API + " drain");
-        assertThat(report.with("not checked")).extracting(CheckReport.Row::check).containsExactly(API + " register");
+        assertThat(report.with("warning"))
+                .extracting(CheckReport.Row::check)
+                .containsExactly("lbmanager", API + " drain");
+        assertThat(report.with("not checked"))
+                .extracting(CheckReport.Row::check)
+                .containsExactly(API + " register");
         assertThat(report.row("hook/drain complete").result()).isEqualTo("ok");
         assertThat(state()).isEqualTo(before);
     }
@@ -198,15 +226,18 @@ class ManagerCheckTest {
     @Test
     void aDryRunSaysThatItTestsNoPermissions() {
         assertThat(lbmanager("--dry-run").run().err()).contains("does not test permissions");
-        assertThat(lbmanager("announce", API + "/multiple", "--dry-run").run().err()).contains("does not test permissions");
+        assertThat(lbmanager("announce", API + "/multiple", "--dry-run").run().err())
+                .contains("does not test permissions");
     }
 
     @Test
     void theDaemonWarnsOnceAboutEachSimilarPath() {
         String key = "/" + WEB + "/multiple/i-1";
         List<String> similar = List.of("/lbmanager", "lbManager", "//lbManager", "/lb-manager", "/lbManagr");
-        Stream.concat(similar.stream(), Stream.of("/lbManager2", "/other", "/gr\u00f6\u00dfe")).forEach(path -> etcd.put(path + key, ""));
-        List.of("/rollcall/lbmanager/lbManager2/cluster", "/lbManagers/notes", "/lbmanager", "/a\tb").forEach(other -> etcd.put(other, ""));
+        Stream.concat(similar.stream(), Stream.of("/lbManager2", "/other", "/gr\u00f6\u00dfe"))
+                .forEach(path -> etcd.put(path + key, ""));
+        List.of("/rollcall/lbmanager/lbManager2/cluster", "/lbManagers/notes", "/lbmanager", "/a\tb")
+                .forEach(other -> etcd.put(other, ""));
 
         try (InProcess.Run daemon = lbmanager("--resync", "200ms").start()) {
             daemon.says("are ignored", similar.size());

@@ -48,7 +48,12 @@ public final class AnnounceCheck {
     private final HookOptions hooks;
 
     public AnnounceCheck(
-            AwsClients aws, LoadBalancerApis apis, IdentityOptions identity, Announcement.Waits waits, LeaveOptions leave, HookOptions hooks) {
+            AwsClients aws,
+            LoadBalancerApis apis,
+            IdentityOptions identity,
+            Announcement.Waits waits,
+            LeaveOptions leave,
+            HookOptions hooks) {
         this.aws = aws;
         this.apis = apis;
         this.identity = identity;
@@ -79,22 +84,26 @@ public final class AnnounceCheck {
             instance = Optional.of(MetadataChecks.instance(list, identity));
             hasIdentity = key.namesMember() ? hasIdentity : hasIdentity.after(instance.get());
         }
-        Fact<String> text = list.find("key", hasIdentity, known -> complete(key), whole -> Finding.ok(path + "/" + whole));
+        Fact<String> text =
+                list.find("key", hasIdentity, known -> complete(key), whole -> Finding.ok(path + "/" + whole));
         Fact<EtcdConnection> etcd = EtcdChecks.cluster(list, options);
         list.group("etcd write", text, (group, whole) -> EtcdChecks.writeUnobserved(group, etcd, path + "/" + whole));
         list.add("lbmanager", etcd, connection -> manager(connection, path, clusterRecord));
 
         LoadBalancerId id = LoadBalancerId.of(key.balancer());
         if (needsAws()) {
-            Fact<AwsClients> account =
-                    hooks.isEnabled() ? AwsChecks.account(list, aws) : AwsChecks.account(list, aws, Fact.of(id.region()));
+            Fact<AwsClients> account = hooks.isEnabled()
+                    ? AwsChecks.account(list, aws)
+                    : AwsChecks.account(list, aws, Fact.of(id.region()));
             addBalancer(list, account, id, key, text);
             instance.ifPresent(known -> HookChecks.add(list, account, known, hooks));
         } else {
             list.group(id.toString(), group -> addBalancerIfReadable(group, id, key, text));
         }
-        list.report(id + " register", Finding.notChecked(
-                "lbmanager registers and deregisters the member", "run lbmanager --check on its hosts"));
+        list.report(
+                id + " register",
+                Finding.notChecked(
+                        "lbmanager registers and deregisters the member", "run lbmanager --check on its hosts"));
         Set<Reason> notices = new HashSet<>(leave.reasons());
         if (hooks.isEnabled()) {
             notices.add(Reason.SCALE_IN);
@@ -135,8 +144,11 @@ public final class AnnounceCheck {
             // A load balancer that was read but must not be changed is reported below.
             boolean isUnusable = e.exit() == ExitCode.CONFIG && e.getCause() == null;
             if (!isUnusable) {
-                list.report(id.toString(), Finding.notChecked(
-                        e.problem() + "; this command line does not need AWS", "run the check with read access to AWS"));
+                list.report(
+                        id.toString(),
+                        Finding.notChecked(
+                                e.problem() + "; this command line does not need AWS",
+                                "run the check with read access to AWS"));
                 return;
             }
         }
@@ -146,7 +158,8 @@ public final class AnnounceCheck {
     private void addBalancer(Checklist list, Fact<AwsClients> account, LoadBalancerId id, Key key, Fact<String> text) {
         list.add(id + " members", account, clients -> BalancerChecks.read(apis.of(id), id)
                 .known()
-                .map(actual -> Finding.ok("can be read; registered: " + actual.members().size()))
+                .map(actual -> Finding.ok(
+                        "can be read; registered: " + actual.members().size()))
                 .orElseGet(() -> BalancerChecks.missing(id)));
         if (id.kind() == LoadBalancerId.Kind.ROUTE53) {
             if (needsAws()) {
@@ -185,7 +198,8 @@ public final class AnnounceCheck {
     private Finding dnsLinger() {
         boolean waitsForDrain = hooks.terminationHook().isPresent();
         if (waitsForDrain && waits.drainTimeout().compareTo(Propagation.USUAL_TIME) <= 0) {
-            return Finding.warning("a change can take 60s, which does not fit into --drain-timeout", "increase --drain-timeout");
+            return Finding.warning(
+                    "a change can take 60s, which does not fit into --drain-timeout", "increase --drain-timeout");
         }
         return waits.linger().compareTo(Propagation.USUAL_TIME) <= 0
                 ? Finding.warning(

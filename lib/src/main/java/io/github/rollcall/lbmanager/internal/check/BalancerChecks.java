@@ -72,7 +72,9 @@ final class BalancerChecks {
 
     private static Finding targetType(LoadBalancer group, Set<Member> members) {
         String expected = form(group.member(new InstanceIdentity("i-0", "10.0.0.1", "", "fd00::1")));
-        List<Member> others = members.stream().filter(member -> !form(member).equals(expected)).toList();
+        List<Member> others = members.stream()
+                .filter(member -> !form(member).equals(expected))
+                .toList();
         return others.isEmpty()
                 ? Finding.ok("the group takes " + expected + ", and no key names anything else")
                 : Finding.failed(
@@ -91,7 +93,8 @@ final class BalancerChecks {
     /** Reports the metadata service for a command line that can do without it. */
     static Finding optionalMetadata(InstanceMetadataClient metadata) {
         try {
-            return Finding.ok(metadata.endpoint() + " identifies this instance as " + metadata.identity().id());
+            return Finding.ok(metadata.endpoint() + " identifies this instance as "
+                    + metadata.identity().id());
         } catch (RollcallException e) {
             return Finding.notChecked(e.problem() + "; this command line needs it only for an instance role");
         }

@@ -54,11 +54,20 @@ public final class DaemonCheck {
      *
      * @param records the prefix of lbmanager's records in etcd
      */
-    public void addTo(Checklist list, EtcdOptions options, String path, String records, Function<EtcdConnection, StoredState> read) {
+    public void addTo(
+            Checklist list,
+            EtcdOptions options,
+            String path,
+            String records,
+            Function<EtcdConnection, StoredState> read) {
         list.add("metadata service", () -> BalancerChecks.optionalMetadata(metadata));
         Fact<EtcdConnection> etcd = EtcdChecks.cluster(list, options);
         EtcdChecks.writeUnobserved(list, etcd, records);
-        Fact<StoredState> stored = list.find("keys", etcd, connection -> readable(read, connection, path, records), state -> KeyChecks.count(state, path));
+        Fact<StoredState> stored = list.find(
+                "keys",
+                etcd,
+                connection -> readable(read, connection, path, records),
+                state -> KeyChecks.count(state, path));
         list.group("superseded keys", stored, (group, state) -> {
             if (deletesKeys(state)) {
                 EtcdChecks.writeUnobserved(group, etcd, path + "/");
@@ -70,14 +79,16 @@ public final class DaemonCheck {
         list.group("AWS", stored.optional(), this::addAws);
     }
 
-    private static StoredState readable(Function<EtcdConnection, StoredState> read, EtcdConnection etcd, String path, String records) {
+    private static StoredState readable(
+            Function<EtcdConnection, StoredState> read, EtcdConnection etcd, String path, String records) {
         try {
             return read.apply(etcd);
         } catch (RollcallException e) {
             if (e.exit() != ExitCode.REFUSED) {
                 throw e;
             }
-            throw RollcallException.withRemedy(e.exit(), e.problem(), "allow the etcd user to read " + path + "/ and " + records, e);
+            throw RollcallException.withRemedy(
+                    e.exit(), e.problem(), "allow the etcd user to read " + path + "/ and " + records, e);
         }
     }
 
@@ -85,7 +96,8 @@ public final class DaemonCheck {
     private static boolean deletesKeys(StoredState state) {
         return state.keys().balancers().stream()
                 .map(state.keys()::members)
-                .anyMatch(keys -> !keys.stale().isEmpty() || keys.memberClass().word().equals("single"));
+                .anyMatch(keys ->
+                        !keys.stale().isEmpty() || keys.memberClass().word().equals("single"));
     }
 
     private void addAws(Checklist list, Optional<StoredState> stored) {
@@ -96,13 +108,16 @@ public final class DaemonCheck {
             } catch (RollcallException e) {
                 list.report("AWS credentials", Finding.notChecked("no key names a region, and " + e.problem()));
             }
-            list.report("load balancers", Finding.notChecked(stored.isPresent() ? "no key names one" : "the keys could not be read"));
+            list.report(
+                    "load balancers",
+                    Finding.notChecked(stored.isPresent() ? "no key names one" : "the keys could not be read"));
             return;
         }
-        Fact<AwsClients> account = AwsChecks.account(list, aws, Fact.of(ids.get(0).region()));
+        Fact<AwsClients> account =
+                AwsChecks.account(list, aws, Fact.of(ids.get(0).region()));
         TargetChecks targets = new TargetChecks(list, account);
-        Map<String, List<LoadBalancerId>> byRequestLimit =
-                ids.stream().collect(Collectors.groupingBy(id -> id.kind() + id.region(), TreeMap::new, Collectors.toList()));
+        Map<String, List<LoadBalancerId>> byRequestLimit = ids.stream()
+                .collect(Collectors.groupingBy(id -> id.kind() + id.region(), TreeMap::new, Collectors.toList()));
         for (List<LoadBalancerId> some : byRequestLimit.values()) {
             Fact<?> previous = account;
             for (int i = 0; i < some.size(); i++) {
@@ -112,11 +127,14 @@ public final class DaemonCheck {
                     Uninterruptibles.sleepUninterruptibly(pause);
                     return members(id, stored.orElseThrow(), () -> addProbes(list, targets, id, stored.orElseThrow()));
                 };
-                previous = list.find(id + " members", account.after(previous), check, finding -> finding).optional();
+                previous = list.find(id + " members", account.after(previous), check, finding -> finding)
+                        .optional();
             }
         }
-        ids.stream().filter(id -> id.kind() == LoadBalancerId.Kind.ROUTE53).findFirst().ifPresent(name ->
-                list.add("route53:GetChange", account, clients -> changeStatus(name)));
+        ids.stream()
+                .filter(id -> id.kind() == LoadBalancerId.Kind.ROUTE53)
+                .findFirst()
+                .ifPresent(name -> list.add("route53:GetChange", account, clients -> changeStatus(name)));
     }
 
     private Finding members(LoadBalancerId id, StoredState state, Runnable addProbes) {
@@ -142,7 +160,9 @@ public final class DaemonCheck {
             list.add(id + " change", () -> Route53Checks.change(aws, id));
             return;
         }
-        TargetCheck target = BalancerChecks.target(list, targets, id, state.keys().members(id).members()).description();
+        TargetCheck target = BalancerChecks.target(
+                        list, targets, id, state.keys().members(id).members())
+                .description();
         var unused = target.members();
         if (rules.policy() == ChangeRules.Policy.UPSERT_ONLY) {
             target.registration();

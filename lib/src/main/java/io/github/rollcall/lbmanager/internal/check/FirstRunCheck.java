@@ -26,7 +26,8 @@ import org.jspecify.annotations.NullMarked;
 final class FirstRunCheck {
     private FirstRunCheck() {}
 
-    static Finding of(LoadBalancerApi api, LoadBalancerId id, Observation.Members actual, StoredState state, ChangeRules rules) {
+    static Finding of(
+            LoadBalancerApi api, LoadBalancerId id, Observation.Members actual, StoredState state, ChangeRules rules) {
         ChangePlan plan = ChangePlan.of(
                 actual.complete(state.keys().members(id).members()),
                 actual.members(),
@@ -34,7 +35,9 @@ final class FirstRunCheck {
                 rules,
                 rules.acceptReset() ? null : state.reset().orElse(null));
         if (id.kind() == LoadBalancerId.Kind.ROUTE53
-                && !RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister()).overflow().isEmpty()) {
+                && !RecordSetUpdate.fitting(plan.register(), actual.members(), plan.deregister())
+                        .overflow()
+                        .isEmpty()) {
             return Finding.failed(Capacity.recordSetIsFull());
         }
         if (!plan.deregister().isEmpty()) {
@@ -44,13 +47,16 @@ final class FirstRunCheck {
         }
         if (!plan.heldBack().isEmpty()) {
             return Finding.warning(
-                    "the removal of " + withHealth(plan.heldBack(), api, id, actual) + " is held back: " + plan.holdReason(),
+                    "the removal of " + withHealth(plan.heldBack(), api, id, actual) + " is held back: "
+                            + plan.holdReason(),
                     "write their keys, or change the guard");
         }
-        return Finding.ok("no member would be deregistered; members to register: " + plan.register().size());
+        return Finding.ok("no member would be deregistered; members to register: "
+                + plan.register().size());
     }
 
-    private static String withHealth(Set<Member> members, LoadBalancerApi api, LoadBalancerId id, Observation.Members actual) {
+    private static String withHealth(
+            Set<Member> members, LoadBalancerApi api, LoadBalancerId id, Observation.Members actual) {
         Map<Member, MemberHealth> health;
         try {
             health = HealthCache.read(api, id, actual);
@@ -61,11 +67,13 @@ final class FirstRunCheck {
         Map<MemberHealth.State, List<Member>> byState = new EnumMap<>(MemberHealth.State.class);
         for (Member member : members) {
             MemberHealth known = health.get(member);
-            byState.computeIfAbsent(known == null ? MemberHealth.State.UNKNOWN : known.state(), state -> new ArrayList<>())
+            byState.computeIfAbsent(
+                            known == null ? MemberHealth.State.UNKNOWN : known.state(), state -> new ArrayList<>())
                     .add(member);
         }
         return byState.entrySet().stream()
-                .map(entry -> MemberNames.of(entry.getValue()) + " (" + entry.getKey().words() + ")")
+                .map(entry ->
+                        MemberNames.of(entry.getValue()) + " (" + entry.getKey().words() + ")")
                 .collect(Collectors.joining(", "));
     }
 }

@@ -44,7 +44,8 @@ final class KeyChecks {
     static Finding reset(StoredState state, ChangeRules rules) {
         return state.reset()
                 .map(reason -> rules.acceptReset()
-                        ? Finding.warning(reason + "; removals would resume", "check the members that would be deregistered")
+                        ? Finding.warning(
+                                reason + "; removals would resume", "check the members that would be deregistered")
                         : Finding.warning(reason + "; removals are suspended", ManagerStatus.RESET_REMEDY))
                 .orElseGet(() -> Finding.ok("etcd has no record of another cluster ID"));
     }

@@ -9,6 +9,7 @@ import io.github.rollcall.tool.ExitCode;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.route53.Route53Client;
+import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeAction;
 import software.amazon.awssdk.services.route53.model.RRType;
 import software.amazon.awssdk.services.route53.model.ResourceRecord;
@@ -34,10 +35,19 @@ final class Route53Checks {
     /** Deletes a record set that does not exist. Route 53's rejection also tells whether the name belongs in the zone. */
     static Finding change(AwsClients aws, LoadBalancerId name) {
         String unique = "rollcall-check-" + UUID.randomUUID().toString().substring(0, 8);
-        Finding below = delete(aws, name, recordSet(unique + "." + name.domain().replace("*.", "")).build());
+        Finding below = delete(
+                aws,
+                name,
+                recordSet(unique + "." + name.domain().replace("*.", "")).build());
         // A policy may allow only the name itself. No record set of that name has this identifier.
         return below.exit() == ExitCode.REFUSED
-                ? delete(aws, name, recordSet(name.domain()).setIdentifier(unique).weight(0L).build())
+                ? delete(
+                        aws,
+                        name,
+                        recordSet(name.domain())
+                                .setIdentifier(unique)
+                                .weight(0L)
+                                .build())
                 : below;
     }
 
@@ -51,10 +61,11 @@ final class Route53Checks {
 
     private static Finding delete(AwsClients aws, LoadBalancerId name, ResourceRecordSet set) {
         Route53Client client = aws.client(Route53Client.builder(), name.region());
+        Change deletion = Change.builder().action(ChangeAction.DELETE).resourceRecordSet(set).build();
         Finding finding = new Permission("route53:ChangeResourceRecordSets", zoneArn(name))
                 .probe(
                         () -> client.changeResourceRecordSets(r -> r.hostedZoneId(name.zone())
-                                .changeBatch(batch -> batch.changes(c -> c.action(ChangeAction.DELETE).resourceRecordSet(set)))),
+                                .changeBatch(batch -> batch.changes(deletion))),
                         error -> AwsErrors.code(error).equals("InvalidChangeBatch") && !isOutsideZone(error.problem()));
         return finding.isFailed() && isOutsideZone(finding.detail())
                 ? Finding.failed(

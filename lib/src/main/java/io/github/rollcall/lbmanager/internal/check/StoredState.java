@@ -20,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
 public record StoredState(KeyIndex keys, Map<LoadBalancerId, Set<Member>> managed, Optional<String> reset) {
     /** Returns the load balancers that lbmanager would work on, in order. */
     List<LoadBalancerId> balancers() {
-        return Stream.concat(keys.balancers().stream(), managed.keySet().stream()).distinct().sorted().toList();
+        return Stream.concat(keys.balancers().stream(), managed.keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

@@ -70,7 +70,8 @@ public final class SimilarPaths {
             return;
         }
         for (String name : folders(prefix)) {
-            int edits = distance(name.toLowerCase(Locale.ROOT), segments.get(depth).toLowerCase(Locale.ROOT));
+            int edits =
+                    distance(name.toLowerCase(Locale.ROOT), segments.get(depth).toLowerCase(Locale.ROOT));
             if (!name.isEmpty() && edits <= editsLeft) {
                 descend(prefix + name + "/", depth + 1, editsLeft - edits);
             }
