@@ -198,10 +198,8 @@ class ManagerCheckTest {
                 check("announce", API + "/multiple", "--termination-hook", "drain", "--drain-timeout", "20s")
                         .run());
 
-        assertThat(report.exit()).as("%s", report).isZero();
-        assertThat(report.with("warning"))
-                .extracting(CheckReport.Row::check)
-                .containsExactly("lbmanager", API + " drain");
+        assertThat(report.with("failed")).extracting(CheckReport.Row::check).containsExactly(API + " drain");
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("lbmanager");
         assertThat(report.with("not checked"))
                 .extracting(CheckReport.Row::check)
                 .containsExactly(API + " register");

@@ -638,7 +638,7 @@ class LbManagerTest extends LbManagerScene {
         aws.answer("DescribeTargetHealth", AwsProxy.ALWAYS, unused);
 
         started("announce", "alb/us-east-1/" + api + "/multiple/i-1", "--wait")
-                .says("warning: registered, and will get no traffic")
+                .says("warning: the member is registered but receives no traffic")
                 .says(": ready");
     }
 

@@ -198,8 +198,10 @@ public final class AnnounceCheck {
     private Finding dnsLinger() {
         boolean waitsForDrain = hooks.terminationHook().isPresent();
         if (waitsForDrain && waits.drainTimeout().compareTo(Propagation.USUAL_TIME) <= 0) {
-            return Finding.warning(
-                    "a change can take 60s, which does not fit into --drain-timeout", "increase --drain-timeout");
+            return Finding.failed(
+                    ExitCode.CONFIG,
+                    "a change can take 60s, which does not fit into --drain-timeout",
+                    "increase --drain-timeout");
         }
         return waits.linger().compareTo(Propagation.USUAL_TIME) <= 0
                 ? Finding.warning(

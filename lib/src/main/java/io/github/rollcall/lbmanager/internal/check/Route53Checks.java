@@ -61,11 +61,14 @@ final class Route53Checks {
 
     private static Finding delete(AwsClients aws, LoadBalancerId name, ResourceRecordSet set) {
         Route53Client client = aws.client(Route53Client.builder(), name.region());
-        Change deletion = Change.builder().action(ChangeAction.DELETE).resourceRecordSet(set).build();
+        Change deletion = Change.builder()
+                .action(ChangeAction.DELETE)
+                .resourceRecordSet(set)
+                .build();
         Finding finding = new Permission("route53:ChangeResourceRecordSets", zoneArn(name))
                 .probe(
-                        () -> client.changeResourceRecordSets(r -> r.hostedZoneId(name.zone())
-                                .changeBatch(batch -> batch.changes(deletion))),
+                        () -> client.changeResourceRecordSets(
+                                r -> r.hostedZoneId(name.zone()).changeBatch(batch -> batch.changes(deletion))),
                         error -> AwsErrors.code(error).equals("InvalidChangeBatch") && !isOutsideZone(error.problem()));
         return finding.isFailed() && isOutsideZone(finding.detail())
                 ? Finding.failed(
