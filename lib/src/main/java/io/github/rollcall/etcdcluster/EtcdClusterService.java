@@ -92,7 +92,7 @@ public record EtcdClusterService(
     public int dryRun(Mode mode, @Nullable BackupStore store) {
         return inBackground(effective(mode), store, (log, joiner) -> {
             ClusterView view = joiner.inspect();
-            Log.of(TOOL).info("found", "etcds", view.findings());
+            Log.of(TOOL).info("probed the instances", "etcds", view.findings());
             return joiner.decide(view).exit();
         });
     }

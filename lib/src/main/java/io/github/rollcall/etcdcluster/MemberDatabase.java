@@ -84,7 +84,7 @@ final class MemberDatabase {
     private Map<String, ByteBuffer> elements(ByteBuffer page, int depth) throws IOException {
         int flags = page.getShort(8);
         if (depth > DEEPEST || (flags & (BRANCH | LEAF)) == 0) {
-            throw new IllegalStateException("no tree of pages");
+            throw new IllegalStateException("the pages of the database do not form a tree");
         }
         Map<String, ByteBuffer> all = new HashMap<>();
         for (int i = 1; i <= Short.toUnsignedInt(page.getShort(10)); i++) {

@@ -60,7 +60,7 @@ final class Retries {
                 Duration pause = pollAfter(shutdown.nanoTime() - attemptBegun);
                 if (!(failure.getCause() instanceof ExpectedWait)) {
                     // The outage log shows only the first of several transient failures.
-                    log.report("not yet", failure.getMessage());
+                    log.report("waiting", failure.getMessage());
                     outage.failed(failure, "retrying");
                     pause = BACKOFF.delay(++faults);
                 }

@@ -128,7 +128,7 @@ class RetriesTest {
             return "added";
         }));
 
-        assertThat(logged).containsOnlyOnce("not yet reason=\"unhealthy cluster\"");
+        assertThat(logged).containsOnlyOnce("waiting reason=\"unhealthy cluster\"");
     }
 
     @Test

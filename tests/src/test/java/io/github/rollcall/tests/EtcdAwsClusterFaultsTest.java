@@ -170,7 +170,7 @@ class EtcdAwsClusterFaultsTest {
         assertThat(run.exit()).isZero();
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
-                .contains("found etcds=")
+                .contains("probed the instances etcds=")
                 .contains(node + " (serving, cluster ")
                 .contains("verdict join reason=");
         assertThat(second.parameters).doesNotExist();
