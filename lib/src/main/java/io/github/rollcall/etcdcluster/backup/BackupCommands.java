@@ -59,7 +59,7 @@ public final class BackupCommands {
     }
 
     private List<Backup> list() {
-        return attempts.retried(service.store()::list);
+        return attempts.retried(service::list);
     }
 
     private static void print(String text) {

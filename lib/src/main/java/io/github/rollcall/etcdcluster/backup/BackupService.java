@@ -118,10 +118,10 @@ public final class BackupService {
      * @return the stored backup, or empty if the store already has the member's data
      */
     public Optional<Backup> rescue(URI member) {
-        Histories stored = reader.read();
+        Optional<Histories> stored = readBeforeRescue();
         return snapshots
                 .takeIf(member, report -> isAhead(stored, report.clusterId(), report.revision()))
-                .map(snapshot -> upload(snapshot, Optional.of(stored)));
+                .map(snapshot -> upload(snapshot, stored));
     }
 
     /**
@@ -133,8 +133,8 @@ public final class BackupService {
      * @return the stored backup, or empty if the store already has the member's data
      */
     public Optional<Backup> rescue(Path database, EtcdMembership cluster, long memberId) {
-        Histories stored = reader.read();
-        String version = stored.ofCluster(cluster.clusterId())
+        Optional<Histories> stored = readBeforeRescue();
+        String version = stored.flatMap(histories -> histories.ofCluster(cluster.clusterId()))
                 .flatMap(History::newest)
                 .map(Backup::etcdVersion)
                 .orElse("unknown");
@@ -143,7 +143,7 @@ public final class BackupService {
                 return Optional.empty();
             }
             log.info("etcd cannot send a snapshot; saving its database file", "file", database);
-            return Optional.of(upload(snapshot, Optional.of(stored)));
+            return Optional.of(upload(snapshot, stored));
         }
     }
 
@@ -200,8 +200,39 @@ public final class BackupService {
                 .forEach(backup -> log.info("would delete an expired backup", "key", backup.key()));
     }
 
-    private static boolean isAhead(Histories stored, long clusterId, long revision) {
-        return stored.ofCluster(clusterId)
+    /** Returns all backups by history and revision, newest first. A role that may only list the store gets them by time. */
+    List<Backup> list() {
+        List<Backup> backups;
+        try {
+            backups = reader.read().newestFirst();
+        } catch (RollcallException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            backups = store.list();
+            log.info("sorting the backups by time: " + e.getMessage());
+        }
+        if (backups.isEmpty()) {
+            log.info("there are no backups in " + store.url());
+        }
+        return backups;
+    }
+
+    /** The last copy of the data is saved even if a retry cannot make the store readable. */
+    private Optional<Histories> readBeforeRescue() {
+        try {
+            return Optional.of(reader.read());
+        } catch (RollcallException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            log.warn("the final backup will not record its history: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isAhead(Optional<Histories> stored, long clusterId, long revision) {
+        return stored.flatMap(histories -> histories.ofCluster(clusterId))
                 .flatMap(History::newest)
                 .map(newest -> revision > newest.revision())
                 .orElse(true);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -158,12 +159,16 @@ class WatchTest {
         lab.retire(lab.nodes().get(1));
         survivor.stop();
         survivor.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
+        // A store that cannot be read must not prevent the final backup.
+        String damaged = "etcd/restore_1_1.json";
+        s3.putObject(request -> request.bucket(bucket).key(damaged), RequestBody.fromString("{"));
         Watcher watcher = watch(lab, survivor).start(store);
 
         watcher.metadata.spotNotice("terminate", Instant.now().plusSeconds(30));
 
         watcher.run.says("saving its database file").says("releasing the instance without removing its member");
         lab.retire(survivor);
+        s3.deleteObject(request -> request.bucket(bucket).key(damaged));
         Node next = lab.scale(1).get(0);
         InProcess.Run restore = next.tool(store, "--restore", "latest", "--output", next.parameters.toString())
                 .env("PATH", EtcdLab.pathWithEtcd())

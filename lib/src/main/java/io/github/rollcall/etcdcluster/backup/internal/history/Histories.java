@@ -1,6 +1,8 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,14 @@ public record Histories(List<History> all, List<String> otherObjects) {
     /** Returns all backups, including suspect ones, by the times in their names and newest first. */
     public List<Backup> backups() {
         return all.stream().flatMap(History::all).sorted(Backup.NEWEST_FIRST).toList();
+    }
+
+    /** Returns all backups, including suspect ones, by history and then by revision, newest first. */
+    public List<Backup> newestFirst() {
+        List<Backup> backups = new ArrayList<>();
+        all.forEach(history -> history.all().sorted(History.DATA_ORDER).forEachOrdered(backups::add));
+        Collections.reverse(backups);
+        return backups;
     }
 
     /** Returns the number of the newest history, or 0. */
