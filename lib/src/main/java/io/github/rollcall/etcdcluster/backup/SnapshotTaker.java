@@ -6,6 +6,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Snapshot.Quorum;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SnapshotDigest;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
 import io.github.rollcall.tool.ExitCode;
@@ -59,7 +60,7 @@ final class SnapshotTaker {
         Snapshot.Origin origin = new Snapshot.Origin(
                 Instant.now(), cluster.clusterId(), 0, version, Quorum.UNCONFIRMED, memberId, cluster.members());
         try (FileChannel file = FileChannel.open(database)) {
-            FileRange content = new FileRange(file, 0, file.size());
+            FileRange content = new FileRange(file, 0, DatabaseCheck.usedBytes(file));
             Snapshot snapshot = receive(origin, content.length(), out -> {
                 MessageDigest sha256 = SnapshotDigest.sha256();
                 content.copyTo(new DigestOutputStream(out, sha256));

@@ -50,6 +50,19 @@ public final class DatabaseCheck implements BoltTree.Visitor {
         }
     }
 
+    /**
+     * Returns the length of the part of a member's file that a snapshot would contain. etcd allocates at least 16 MiB in advance.
+     * If that length cannot be determined, this is the size of the file, and {@link #check} reports the damage.
+     */
+    public static long usedBytes(FileChannel database) throws IOException {
+        try {
+            BoltMeta meta = BoltMeta.read(new PageReader(database), database.size());
+            return meta.pages() * meta.pageSize();
+        } catch (DamagedDatabaseException e) {
+            return database.size();
+        }
+    }
+
     /** Checks an open file, as {@link #check(Path)} does. */
     public static DatabaseSummary check(FileChannel database) throws IOException, DamagedDatabaseException {
         PageReader file = new PageReader(database);
