@@ -115,7 +115,9 @@ class HistoryCampaignTest {
                     newest = lab.shiftTime(newest, Duration.ofSeconds(direction * (90L + random.nextInt(86_400))));
                     backups.put(newest, keys);
                 }
-                String table = lab.tool(lab.group.nodes().get(0), "--list-backups").run().out();
+                String table = lab.tool(lab.group.nodes().get(0), "--list-backups")
+                        .run()
+                        .out();
                 assertThat(table.lines().filter(row -> backups.keySet().stream().anyMatch(row::endsWith)))
                         .first()
                         .asString()

@@ -157,8 +157,7 @@ class RestoreHistoryTest {
 
     @Test
     void version030ListsAndRestoresNewBackups() throws IOException {
-        Path jar = Path.of(System.getProperty("maven.repo.local", System.getProperty("user.home") + "/.m2/repository"))
-                .resolve("io/github/rollcall/rollcall/0.3.0/rollcall-0.3.0.jar");
+        Path jar = Servers.repository().resolve("io/github/rollcall/rollcall/0.3.0/rollcall-0.3.0.jar");
         var script = ToolRunner.command(
                         "git", "-C", ToolRunner.root().toString(), "show", "8a42be63:scripts/EtcdAwsCluster.java")
                 .run();
