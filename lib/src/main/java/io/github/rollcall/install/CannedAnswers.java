@@ -62,6 +62,13 @@ final class CannedAnswers implements AutoCloseable {
             exchange.getRequestBody().readAllBytes();
             exchange.getResponseHeaders().set("x-amz-request-id", "1");
             exchange.getResponseHeaders().set("ETag", "\"1\"");
+            if (exchange.getRequestMethod().equals("POST")) {
+                byte[] upload = "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>"
+                        .getBytes(StandardCharsets.UTF_8);
+                exchange.sendResponseHeaders(200, upload.length);
+                exchange.getResponseBody().write(upload);
+                return;
+            }
             if (!exchange.getRequestMethod().equals("GET")) {
                 exchange.sendResponseHeaders(200, -1);
                 return;

@@ -88,7 +88,7 @@ record ClassArchive(String tool, Path folder) {
         } catch (IOException e) {
             Log.of(tool)
                     .warn(
-                            "cannot create the class archive for etcd calls; the command will start slowly when it uses etcd",
+                            "cannot create the second class archive; the command will start slowly when it uses etcd or S3",
                             "cause",
                             RollcallException.reason(e));
             Folders.delete(folder.resolve("layer"));

@@ -67,16 +67,23 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                         "run --once" + etcd + aws,
                         "run" + etcd + aws + http);
             case "etcd-aws-cluster" ->
-                usually(
-                        // The first of these two lines absorbs a timeout on a slow machine.
-                        WITH_VARIABLES + "--client --asg group" + ports + etcd,
-                        "--client --asg group" + node + etcd,
-                        // The other instance of this group is not up, so this one offers to create a cluster, and
-                        // waits.
-                        "--asg pair" + member,
-                        // This group has one instance. Without an endpoint it creates a cluster, and with one it joins.
-                        member.strip(),
-                        "--learner --output environment" + member + etcd);
+                new TrainingPlan(
+                        List.of(
+                                // The first of these two lines absorbs a timeout on a slow machine.
+                                WITH_VARIABLES + "--client --asg group" + ports + etcd,
+                                "--client --asg group" + node + etcd,
+                                // The other instance of this group is not up, so this one offers to create a
+                                // cluster, and waits.
+                                "--asg pair" + member,
+                                // This group has one instance. Without an endpoint it creates a cluster, and with
+                                // one it joins.
+                                member.strip(),
+                                "--learner --output environment" + member + etcd),
+                        List.of(
+                                // The stand-in for etcd has no snapshot, so only the check reaches S3's write calls.
+                                "--backup --check --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
+                                "--backup --wait 0s --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
+                                "--list-backups --backup-url s3://bucket" + aws));
             case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + etcd + http);
             default -> usually("--version");
         };
