@@ -22,13 +22,10 @@ import io.github.rollcall.etcdcluster.ClusterOptions;
 import io.github.rollcall.etcdcluster.EtcdClusterService;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.EtcdEnvironment;
-import io.github.rollcall.etcdcluster.RestoreDrill;
-import io.github.rollcall.etcdcluster.ScalingGroupReader;
-import io.github.rollcall.etcdcluster.backup.BackupCommands;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
-import io.github.rollcall.etcdcluster.upkeep.BackupSource;
+import io.github.rollcall.etcdcluster.upkeep.ClusterCommands;
 import io.github.rollcall.etcdcluster.upkeep.SetUpCheck;
 import io.github.rollcall.etcdcluster.upkeep.WatchOptions;
 import io.github.rollcall.etcdcluster.upkeep.WatchService;
@@ -49,7 +46,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.ec2.Ec2Client;
 
 @Command(
         name = "etcd-aws-cluster",
@@ -182,24 +178,23 @@ class EtcdAwsCluster extends Tool {
         check(store.isPresent() || !mode.listBackups, "--list-backups requires --backup-url");
         check(store.isPresent() || mode.verifyBackup == null, "--verify-backup requires --backup-url");
         Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
+        ClusterCommands commands = new ClusterCommands(
+                cluster, etcd, backups, identity, clients, environment(), dryRun ? Duration.ZERO : wait);
         if (check.isRequested()) {
-            return checkSetUp(what, clients);
+            return checkSetUp(new SetUpCheck(check, commands), what);
         }
         if (dryRun) {
             Log.of(name()).info("--dry-run does not test permissions; use --check for that");
         }
-        if (mode.backup || mode.listBackups) {
-            return useBackups(
-                    backups.service(store.get(), etcd, clients, cluster.group()).forOneRun(), clients);
-        }
-        if (mode.verifyBackup != null) {
-            return verify(backups.service(store.get(), etcd));
+        if (mode.backup || mode.listBackups || mode.verifyBackup != null) {
+            useStore(commands, store.get(), stopOnSignals());
+            return ExitCode.OK;
         }
         boolean isProxy = cluster.isProxy() && !mode.leave && !mode.promote && !mode.watch;
         InstanceIdentity me = mode.client || isProxy ? null : identity.instance();
-        EtcdClusterService service = service(me, clients, stopOnSignals());
+        EtcdClusterService service = commands.service(me, stopOnSignals());
         if (mode.watch) {
-            return watch(service, store.map(s -> backups.service(s, etcd, clients, cluster.group())), clients);
+            return watch(service, store.map(commands::backupService), clients);
         }
         if (dryRun) {
             return service.dryRun(what, store.orElse(null));
@@ -212,55 +207,33 @@ class EtcdAwsCluster extends Tool {
         return ExitCode.OK;
     }
 
-    private int checkSetUp(Mode what, AwsClients clients) {
-        Shutdown never = Shutdown.byCode();
-        SetUpCheck setUp =
-                new SetUpCheck(check, cluster, etcd, backups, identity, clients, me -> service(me, clients, never));
+    private int checkSetUp(SetUpCheck setUp, Mode what) {
         if (mode.watch) {
             return setUp.watch(watch, leave, hooks);
-        }
-        if (mode.backup) {
-            return setUp.backup(source(clients, never));
         }
         if (mode.verifyBackup != null) {
             return setUp.verifyBackup(mode.verifyBackup);
         }
-        return mode.listBackups ? setUp.listBackups() : setUp.run(what, output);
+        return mode.backup ? setUp.backup() : mode.listBackups ? setUp.listBackups() : setUp.run(what, output);
     }
 
-    private BackupSource source(AwsClients clients, Shutdown shutdown) {
-        return new BackupSource(
-                cluster,
-                etcd,
-                environment(),
-                () -> service(cluster.group() == null ? identity.instance() : null, clients, shutdown));
-    }
-
-    private int useBackups(BackupService service, AwsClients clients) {
-        Shutdown shutdown = stopOnSignals();
-        BackupCommands commands = new BackupCommands(service, dryRun ? Duration.ZERO : wait, shutdown);
-        BackupSource source = source(clients, shutdown);
-        if (json) {
-            commands.printJson();
+    private void useStore(ClusterCommands commands, BackupStore store, Shutdown stop) {
+        if (mode.backup && dryRun) {
+            commands.backupService(store)
+                    .forOneRun()
+                    .dryRun(commands.backupSource(stop).members());
+        } else if (mode.backup) {
+            commands.backupCommands(store, stop).backUp(commands.backupSource(stop)::members);
+        } else if (mode.listBackups && json) {
+            commands.backupCommands(store, stop).printJson();
         } else if (mode.listBackups) {
-            commands.printTable();
+            commands.backupCommands(store, stop).printTable();
         } else if (dryRun) {
-            service.dryRun(source.members());
+            commands.drill(store, stop).dryRun(mode.verifyBackup);
         } else {
-            commands.backUp(source::members);
-        }
-        return ExitCode.OK;
-    }
-
-    private int verify(BackupService service) {
-        RestoreDrill drill = new RestoreDrill(service, backups.temporaryDirectory(), cluster, wait, stopOnSignals());
-        if (dryRun) {
-            drill.dryRun(mode.verifyBackup);
-        } else {
-            RestoreDrill.Result result = drill.verify(mode.verifyBackup);
+            var result = commands.drill(store, stop).verify(mode.verifyBackup);
             System.out.print(json ? result.json() : result.table());
         }
-        return ExitCode.OK;
     }
 
     private int watch(EtcdClusterService service, Optional<BackupService> backup, AwsClients clients) {
@@ -271,16 +244,6 @@ class EtcdAwsCluster extends Tool {
             daemon.run(monitoring.monitoring(), clients);
         }
         return ExitCode.OK;
-    }
-
-    private EtcdClusterService service(InstanceIdentity me, AwsClients clients, Shutdown shutdown) {
-        ScalingGroupReader groups = new ScalingGroupReader(
-                () -> clients.client(AutoScalingClient.builder()),
-                () -> clients.client(Ec2Client.builder()),
-                cluster.group(),
-                me == null ? null : me.id(),
-                shutdown::nanoTime);
-        return new EtcdClusterService(cluster, etcd, me, groups, wait, shutdown);
     }
 }
 

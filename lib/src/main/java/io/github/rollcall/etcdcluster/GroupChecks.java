@@ -15,7 +15,6 @@ import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -57,11 +56,6 @@ public final class GroupChecks implements AutoCloseable {
     public static RestoreChoice validate(ClusterOptions options) {
         options.check();
         return options.restore();
-    }
-
-    /** Returns the environment in which etcd's programs are looked up. */
-    public static Map<String, String> variables(ClusterOptions options) {
-        return options.variables();
     }
 
     /** Checks that the data directory can be read, and that a new member could write to it. */

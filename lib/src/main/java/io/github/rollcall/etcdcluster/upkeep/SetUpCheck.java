@@ -13,7 +13,6 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.check.EtcdChecks;
 import io.github.rollcall.etcdcluster.ClusterOptions;
-import io.github.rollcall.etcdcluster.EtcdClusterService;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.EtcdEnvironment;
 import io.github.rollcall.etcdcluster.GroupChecks;
@@ -36,6 +35,7 @@ import io.github.rollcall.lifecycle.internal.check.HookChecks;
 import io.github.rollcall.lifecycle.internal.check.NoticeChecks;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -60,39 +59,28 @@ public final class SetUpCheck {
     private static final String LATEST = "latest";
 
     private final CheckOptions options;
+    private final ClusterCommands commands;
     private final ClusterOptions cluster;
     private final EtcdOptions etcd;
     private final BackupOptions backups;
     private final IdentityOptions identity;
     private final AwsClients clients;
-    private final Function<@Nullable InstanceIdentity, EtcdClusterService> services;
     private final RestoreChoice restore;
     private final Optional<BackupStore> store;
     private final ProgramChecks programs;
 
-    /**
-     * Validates the options. It makes no request.
-     *
-     * @param services creates the service of a real run for an instance, or for a host outside the group if that is null
-     */
-    public SetUpCheck(
-            CheckOptions options,
-            ClusterOptions cluster,
-            EtcdOptions etcd,
-            BackupOptions backups,
-            IdentityOptions identity,
-            AwsClients clients,
-            Function<@Nullable InstanceIdentity, EtcdClusterService> services) {
+    /** Validates the options. It makes no request. */
+    public SetUpCheck(CheckOptions options, ClusterCommands commands) {
         this.options = options;
-        this.cluster = cluster;
-        this.etcd = etcd;
-        this.backups = backups;
-        this.identity = identity;
-        this.clients = clients;
-        this.services = services;
+        this.commands = commands;
+        this.cluster = commands.cluster;
+        this.etcd = commands.etcd;
+        this.backups = commands.backups;
+        this.identity = commands.identity;
+        this.clients = commands.clients;
         this.restore = GroupChecks.validate(cluster);
         this.store = backups.store(clients);
-        this.programs = new ProgramChecks(GroupChecks.variables(cluster));
+        this.programs = new ProgramChecks(commands.environment);
         etcd.login();
     }
 
@@ -125,13 +113,9 @@ public final class SetUpCheck {
         });
     }
 
-    /**
-     * Checks {@code --backup}.
-     *
-     * @param source finds the members
-     */
-    public int backup(BackupSource source) {
-        Optional<List<URI>> endpoints = source.configured();
+    /** Checks {@code --backup}. */
+    public int backup() {
+        Optional<List<URI>> endpoints = commands.backupSource(Shutdown.byCode()).configured();
         return Checklist.run(options, list -> {
             Fact<AwsClients> aws = AwsChecks.account(list, clients);
             if (endpoints.isPresent()) {
@@ -312,7 +296,8 @@ public final class SetUpCheck {
         Fact<GroupChecks> group = list.find(
                 "group",
                 me,
-                own -> list.closeAtEnd(new GroupChecks(services.apply(own.orElse(null)), mode, store.orElse(null))),
+                own -> list.closeAtEnd(new GroupChecks(
+                        commands.service(own.orElse(null), Shutdown.byCode()), mode, store.orElse(null))),
                 GroupChecks::group);
         list.group("client ports", group, (rows, found) -> found.addClientPorts(rows));
         return group;
