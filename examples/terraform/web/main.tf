@@ -23,7 +23,7 @@ variable "name" {
 }
 
 variable "image_id" {
-  description = "An image of Debian 12 or later with cloud-init."
+  description = "An image of Debian 12, Ubuntu 22.04, Amazon Linux 2023 or later, with cloud-init."
   type        = string
 }
 
