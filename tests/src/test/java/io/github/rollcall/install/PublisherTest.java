@@ -273,12 +273,18 @@ class PublisherTest {
     }
 
     @Test
-    void theArtifactOfTheShellIsPublished() throws IOException {
+    void theShellIsPublishedButIsNotATool() throws IOException {
         String all = "io/github/rollcall/rollcall-all/" + VERSION + "/rollcall-all-" + VERSION;
         write(repository.resolve(all + ".pom"), "pom");
         write(repository.resolve(all + ".jar"), "jar");
 
-        assertThat(publish()).containsKeys("maven/" + all + ".pom", "maven/" + all + ".jar");
+        assertThat(publish()).containsKeys("maven/" + all + ".pom", "maven/" + all + ".jar", "scripts/Shell.java");
+        assertThat(bundlesMade).doesNotContain("shell");
+        for (String from : List.of(ToolRunner.root().toString(), URL + "/jbang-catalog.json")) {
+            assertThatThrownBy(() -> ToolSource.of(from).requireTools(List.of("shell")))
+                    .isInstanceOfSatisfying(
+                            RollcallException.class, e -> assertThat(e.exit()).isEqualTo(64));
+        }
     }
 
     @ParameterizedTest
