@@ -2,13 +2,16 @@ package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ final class AutoScalingHookApi implements HookApi {
     private final AwsClients aws;
     private final Supplier<InstanceIdentity> instance;
     private volatile @Nullable String group;
+    private volatile boolean isGroupInDoubt;
 
     AutoScalingHookApi(AwsClients aws, Supplier<InstanceIdentity> instance) {
         this.aws = aws;
@@ -32,7 +36,10 @@ final class AutoScalingHookApi implements HookApi {
 
     @Override
     public Duration check(Hook hook) {
-        String groupName = group();
+        return inGroup(groupName -> check(groupName, hook));
+    }
+
+    private Duration check(String groupName, Hook hook) {
         LifecycleHook found = describe(groupName, hook);
         // Auto Scaling has no dry run. A random token matches no action, so these calls test only the permission.
         String token = UUID.randomUUID().toString();
@@ -76,51 +83,78 @@ final class AutoScalingHookApi implements HookApi {
 
     @Override
     public String lifecycleState() {
-        return describeInstance().lifecycleState();
+        return describeInstance().orElseThrow(this::notInAGroup).lifecycleState();
+    }
+
+    @Override
+    public Optional<String> findLifecycleState() {
+        return describeInstance().map(AutoScalingInstanceDetails::lifecycleState);
+    }
+
+    @Override
+    public Optional<String> knownGroup() {
+        return Optional.ofNullable(group);
     }
 
     @Override
     public Outcome heartbeat(Hook hook) {
-        String groupName = group();
-        return act("RecordLifecycleActionHeartbeat", () -> client().recordLifecycleActionHeartbeat(
-                        r -> r.autoScalingGroupName(groupName)
+        return inGroup(groupName -> act("RecordLifecycleActionHeartbeat", () -> client().recordLifecycleActionHeartbeat(
+                        r -> SingleAttempt.ifRequested(r)
+                                .autoScalingGroupName(groupName)
                                 .lifecycleHookName(hook.name())
-                                .instanceId(instance.get().id())));
+                                .instanceId(instance.get().id()))));
     }
 
     @Override
     public Outcome complete(Hook hook) {
-        String groupName = group();
-        return act(
-                "CompleteLifecycleAction", () -> client().completeLifecycleAction(r -> r.autoScalingGroupName(groupName)
+        return inGroup(groupName ->
+                act("CompleteLifecycleAction", () -> client().completeLifecycleAction(r -> SingleAttempt.ifRequested(r)
+                        .autoScalingGroupName(groupName)
                         .lifecycleHookName(hook.name())
                         .instanceId(instance.get().id())
-                        .lifecycleActionResult(CONTINUE)));
+                        .lifecycleActionResult(CONTINUE))));
     }
 
-    private String group() {
+    /** Makes calls for the instance's group. After a rejection it is looked up again, because the instance can move. */
+    private <T> T inGroup(Function<String, T> calls) {
         String known = group;
-        return known != null ? known : describeInstance().autoScalingGroupName();
+        String groupName = known != null && !isGroupInDoubt
+                ? known
+                : describeInstance().orElseThrow(this::notInAGroup).autoScalingGroupName();
+        try {
+            return calls.apply(groupName);
+        } catch (RollcallException e) {
+            if (!e.isTransient()) {
+                isGroupInDoubt = true;
+            }
+            throw e;
+        }
     }
 
-    /** Also updates the name of the group, because an instance can be attached to another group. */
-    private AutoScalingInstanceDetails describeInstance() {
+    /** Also updates the name of the group. */
+    private Optional<AutoScalingInstanceDetails> describeInstance() {
         String id = instance.get().id();
-        AutoScalingInstanceDetails details = call(
-                        "DescribeAutoScalingInstances",
-                        () -> client().describeAutoScalingInstances(r -> r.instanceIds(id)))
+        Optional<AutoScalingInstanceDetails> found = call(
+                        "DescribeAutoScalingInstances", () -> client().describeAutoScalingInstances(
+                                        r -> SingleAttempt.ifRequested(r).instanceIds(id)))
                 .autoScalingInstances()
                 .stream()
                 .filter(candidate -> id.equals(candidate.instanceId()))
-                .findFirst()
-                .orElseThrow(() -> new RollcallException(
-                        ExitCode.CONFIG,
-                        "the instance " + id + " is not in an Auto Scaling group, which lifecycle hooks need"));
-        if (details.autoScalingGroupName() == null || details.lifecycleState() == null) {
-            throw AwsErrors.foreign("an instance without its group or lifecycle state");
-        }
-        group = details.autoScalingGroupName();
-        return details;
+                .findFirst();
+        found.ifPresent(details -> {
+            if (details.autoScalingGroupName() == null || details.lifecycleState() == null) {
+                throw AwsErrors.foreign("an instance without its group or lifecycle state");
+            }
+            group = details.autoScalingGroupName();
+            isGroupInDoubt = false;
+        });
+        return found;
+    }
+
+    private RollcallException notInAGroup() {
+        return new RollcallException(
+                ExitCode.CONFIG,
+                "the instance " + instance.get().id() + " is not in an Auto Scaling group, which lifecycle hooks need");
     }
 
     private static Outcome act(String action, Supplier<?> request) {

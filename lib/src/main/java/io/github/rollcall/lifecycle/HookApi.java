@@ -1,6 +1,7 @@
 package io.github.rollcall.lifecycle;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The Auto Scaling calls for this instance's hooks. Every method throws a RollcallException if its call fails. */
@@ -18,6 +19,12 @@ interface HookApi {
 
     /** Returns the instance's actual lifecycle state, such as {@code Terminating:Wait}. */
     String lifecycleState();
+
+    /** Returns the actual lifecycle state, or nothing if the instance is in no group. */
+    Optional<String> findLifecycleState();
+
+    /** Returns the group in which the instance was last seen, without making a call. */
+    Optional<String> knownGroup();
 
     /** Restarts the hook's timeout. */
     Outcome heartbeat(Hook hook);

@@ -1,10 +1,11 @@
 package io.github.rollcall.lifecycle;
 
+import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.lifecycle.HookApi.Outcome;
 import io.github.rollcall.lifecycle.HookRules.Action;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,29 +18,42 @@ final class HookClient {
     /** This is a third of the shortest heartbeat timeout that AWS allows. */
     private static final Duration SHORTEST_HEARTBEAT = Duration.ofSeconds(10);
 
-    private static final Duration LONGEST_HEARTBEAT = Duration.ofMinutes(1);
-    private static final RetryPolicies ACTIONS = new RetryPolicies(Duration.ofSeconds(1), Duration.ofSeconds(8));
-    private static final RetryPolicies CHECKS = new RetryPolicies(Duration.ofSeconds(2), Duration.ofMinutes(5));
-    private static final Duration SHORTEST_RETRY = Duration.ofMillis(250);
+    private static final Duration LONGEST_HEARTBEAT = Duration.ofMinutes(2);
+    private static final Duration FIRST_CHECK_RETRY = Duration.ofSeconds(2);
+    private static final Duration LONGEST_CHECK_RETRY = Duration.ofMinutes(5);
+
+    /** While the lifecycle action is not active, the instance's state is read only once per this many attempts. */
+    private static final int ATTEMPTS_PER_READ = 4;
+
+    /** The result of a successful check, which holds only for that group. */
+    private record Checked(Optional<String> group, Duration heartbeatInterval) {}
 
     private final Hook hook;
     private final HookApi api;
+    private final Timeline timeline;
     private final Log log;
     private final OutageLog checkOutage;
     private final OutageLog actionOutage;
+    private final Polling retries;
+    private final Polling untilActive;
 
-    private Optional<Duration> heartbeatInterval = Optional.empty();
-    private int retries;
+    private @Nullable Checked checked;
+    private long nextCheckAt;
+    private int inactiveAttempts;
 
     /** This is the target state for which the hook needs no further call, or null if there is none. */
     private volatile @Nullable TargetState finishedFor;
 
-    HookClient(Hook hook, HookApi api) {
+    HookClient(Hook hook, HookApi api, Timeline timeline) {
         this.hook = hook;
         this.api = api;
+        this.timeline = timeline;
         this.log = Log.of("hook/" + hook.name());
         this.checkOutage = new OutageLog(log);
         this.actionOutage = new OutageLog(log);
+        this.retries = Polling.ofChanges(timeline::random);
+        this.untilActive = Polling.ofReads(timeline::random);
+        this.nextCheckAt = timeline.nanoTime();
     }
 
     /**
@@ -52,6 +66,9 @@ final class HookClient {
             finishedFor = null;
         }
         Optional<Duration> nextAction = act(target, pending(target, progress));
+        if (nextAction.isPresent() && timeline.since(nextCheckAt).isNegative()) {
+            return nextAction;
+        }
         Optional<Duration> nextCheck = checkIfNeeded();
         return nextAction.or(() -> nextCheck);
     }
@@ -63,25 +80,30 @@ final class HookClient {
 
     private Optional<Duration> act(TargetState target, Action action) {
         if (action == Action.NONE) {
-            retries = 0;
+            restartPauses();
             return Optional.empty();
         }
         try {
-            Outcome outcome = action == Action.HEARTBEAT ? api.heartbeat(hook) : api.complete(hook);
-            Optional<Duration> next = outcome == Outcome.ACCEPTED ? accepted(target, action) : notActive(target);
+            Optional<Duration> next = retries.call(() -> send(target, action));
             actionOutage.recovered();
             return next;
         } catch (RollcallException e) {
             actionOutage.failed(e, "retrying");
-            return retry();
+            Duration pause = retries.nextPause();
+            // Several attempts must fit into the hook's timeout.
+            return Optional.of(action == Action.HEARTBEAT ? min(pause, heartbeatInterval()) : pause);
         }
     }
 
-    private Optional<Duration> accepted(TargetState target, Action action) {
-        retries = 0;
+    private Optional<Duration> send(TargetState target, Action action) {
+        Outcome outcome = action == Action.HEARTBEAT ? api.heartbeat(hook) : api.complete(hook);
+        if (outcome == Outcome.NO_ACTIVE_ACTION) {
+            return notActive(target);
+        }
+        restartPauses();
         if (action == Action.HEARTBEAT) {
             log.debug("heartbeat sent");
-            return Optional.of(heartbeatInterval.orElse(SHORTEST_HEARTBEAT));
+            return Optional.of(shortenedByJitter(heartbeatInterval()));
         }
         log.info("lifecycle hook completed");
         finishedFor = target;
@@ -89,24 +111,34 @@ final class HookClient {
     }
 
     private Optional<Duration> notActive(TargetState target) {
-        String actual = api.lifecycleState();
-        if (HookRules.isPastWaiting(target, actual)) {
-            log.info("the instance is not waiting for this hook", "state", actual);
-            finishedFor = target;
-            return Optional.empty();
+        if (inactiveAttempts % ATTEMPTS_PER_READ == 0) {
+            String actual = api.lifecycleState();
+            if (HookRules.isPastWaiting(target, actual)) {
+                log.info("the instance is not waiting for this hook", "state", actual);
+                finishedFor = target;
+                return Optional.empty();
+            }
+            if (inactiveAttempts == 0) {
+                log.info("the lifecycle action is not active; retrying", "state", actual);
+            }
         }
-        if (retries == 0) {
-            log.info("the lifecycle action is not active; retrying", "state", actual);
-        }
-        return retry();
+        inactiveAttempts++;
+        return Optional.of(untilActive.nextPause());
     }
 
-    private Optional<Duration> retry() {
-        return Optional.of(ACTIONS.delay(++retries).plus(SHORTEST_RETRY));
+    private void restartPauses() {
+        inactiveAttempts = 0;
+        retries.restart();
+        untilActive.restart();
+    }
+
+    private Duration heartbeatInterval() {
+        Checked last = checked;
+        return last != null && last.group.equals(api.knownGroup()) ? last.heartbeatInterval : SHORTEST_HEARTBEAT;
     }
 
     private Optional<Duration> checkIfNeeded() {
-        if (heartbeatInterval.isPresent()) {
+        if (checked != null && checked.group.equals(api.knownGroup())) {
             return Optional.empty();
         }
         try {
@@ -115,7 +147,10 @@ final class HookClient {
             return Optional.empty();
         } catch (RollcallException e) {
             checkOutage.failed(e, "retrying");
-            return Optional.of(CHECKS.delay(checkOutage.failures()).plus(SHORTEST_RETRY));
+            long doubled = 1L << Math.min(checkOutage.failures() - 1, 10);
+            Duration pause = shortenedByJitter(min(FIRST_CHECK_RETRY.multipliedBy(doubled), LONGEST_CHECK_RETRY));
+            nextCheckAt = timeline.nanoTime() + pause.toNanos();
+            return Optional.of(pause);
         }
     }
 
@@ -127,12 +162,26 @@ final class HookClient {
     void check() {
         Duration timeout = api.check(hook);
         long seconds = Math.max(SHORTEST_HEARTBEAT.toSeconds(), timeout.toSeconds() / 3);
-        heartbeatInterval = Optional.of(Duration.ofSeconds(Math.min(seconds, LONGEST_HEARTBEAT.toSeconds())));
+        checked = new Checked(api.knownGroup(), min(Duration.ofSeconds(seconds), LONGEST_HEARTBEAT));
         log.info("lifecycle hook found", "heartbeat-timeout", timeout);
+    }
+
+    private Duration shortenedByJitter(Duration time) {
+        return Duration.ofMillis((long) (time.toMillis() * (1 - timeline.random() / 5)));
+    }
+
+    private static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) < 0 ? a : b;
     }
 
     Hook hook() {
         return hook;
+    }
+
+    /** Returns true if the last heartbeat or completion failed in a way that only an operator can correct. */
+    boolean isRefused() {
+        RollcallException failure = actionOutage.current();
+        return failure != null && !failure.isTransient();
     }
 
     /** Returns why the last check or call failed, or null if both succeeded. */

@@ -2,12 +2,17 @@ package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.OptionGroup;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -77,12 +82,29 @@ public final class HookOptions extends OptionGroup {
         if (hooks.isEmpty()) {
             return leave.lifecycle(identity.metadata());
         }
-        HookApi api = new AutoScalingHookApi(aws, identity::instance);
-        List<HookClient> clients =
-                hooks.values().stream().map(hook -> new HookClient(hook, api)).toList();
-        // A launch hook also needs the target state: the instance waits again after standby or a warm pool.
+        InstanceNotices notices = new InstanceNotices(identity.metadata(), identity::instance);
+        return lifecycle(leave, notices::read, notices::isRemote, identity::instance, aws, Timeline.system());
+    }
+
+    /** Returns a lifecycle with the given sources, which a simulation replaces. */
+    Lifecycle lifecycle(
+            LeaveOptions leave,
+            Function<String, Optional<String>> metadata,
+            BooleanSupplier isRemote,
+            Supplier<InstanceIdentity> instance,
+            AwsClients aws,
+            Timeline timeline) {
+        HookApi api = new AutoScalingHookApi(aws, instance);
+        List<HookClient> clients = hooks.values().stream()
+                .map(hook -> new HookClient(hook, api, timeline))
+                .toList();
+        // A launch hook also needs the target state: the instance waits again when it leaves a warm pool.
         Set<Reason> targetState = Set.of(Reason.SCALE_IN);
         Set<Reason> implied = hooks.containsKey(Hook.Kind.TERMINATION) ? targetState : Set.of();
-        return new Lifecycle(leave.reader(identity.metadata(), implied, targetState), clients);
+        return new Lifecycle(
+                leave.reader(metadata, implied, targetState, timeline),
+                clients,
+                Optional.of(new GroupStateReader(api, isRemote, timeline)),
+                timeline);
     }
 }

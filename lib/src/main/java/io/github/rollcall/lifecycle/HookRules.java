@@ -19,6 +19,8 @@ final class HookRules {
     private static final Set<String> IN_WARM_POOL =
             Set.of("Warmed:Pending:Proceed", "Warmed:Stopped", "Warmed:Running", "Warmed:Hibernated");
 
+    private static final Set<String> BEFORE_REPLACEMENT = Set.of("ReplacingRootVolume", "ReplacingRootVolume:Wait");
+
     private HookRules() {}
 
     /**
@@ -36,7 +38,7 @@ final class HookRules {
                 yield isReady ? Action.COMPLETE : Action.NONE;
             }
             case TERMINATION -> {
-                if (!isTerminating(target) && !target.isWarmPool()) {
+                if (!isTerminating(target) && !target.isWarmPool() && target != TargetState.REPLACING_ROOT_VOLUME) {
                     yield Action.NONE;
                 }
                 yield progress == Progress.OUT ? Action.COMPLETE : Action.HEARTBEAT;
@@ -53,6 +55,9 @@ final class HookRules {
     static boolean isPastWaiting(TargetState target, String actual) {
         if (isTerminating(target)) {
             return PAST_TERMINATION.contains(actual);
+        }
+        if (target == TargetState.REPLACING_ROOT_VOLUME) {
+            return !BEFORE_REPLACEMENT.contains(actual);
         }
         return (target.isWarmPool() ? IN_WARM_POOL : PAST_LAUNCH).contains(actual);
     }

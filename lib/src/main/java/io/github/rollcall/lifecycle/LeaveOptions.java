@@ -1,22 +1,32 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that select the notices on which an instance leaves. Use it as a {@code @Mixin}. It needs no AWS SDK. */
 @NullMarked
 @Command(optionListHeading = "Instance lifecycle:%n")
 public final class LeaveOptions extends OptionGroup {
     private final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
+
+    /** This is null if the options are not part of a command line. */
+    @Spec
+    private @Nullable CommandSpec spec;
 
     /** Creates the options with their defaults, which select no notice. */
     public LeaveOptions() {}
@@ -70,14 +80,31 @@ public final class LeaveOptions extends OptionGroup {
         return !reasons.isEmpty();
     }
 
-    /** Returns a lifecycle without hooks that reads the notices from this metadata service. It is not started yet. */
+    /**
+     * Returns a lifecycle without hooks that reads the notices of {@code --leave-on} from this metadata service. It is not
+     * started yet. A script without that option uses {@link Lifecycle#watching}.
+     */
     public Lifecycle lifecycle(InstanceMetadataClient metadata) {
-        return new Lifecycle(reader(metadata, Set.of(), Set.of()), List.of());
+        warnIfNotParsed();
+        return withoutHooks(metadata, Set.of());
     }
 
-    /** Returns a lifecycle without hooks for a tool that has no other use for the metadata service. */
+    /**
+     * Returns a lifecycle without hooks for a tool that has no other use for the metadata service. It reads only the notices
+     * of {@code --leave-on}. A script without that option uses {@link Lifecycle#watching}.
+     */
     public Lifecycle lifecycle() {
+        warnIfNotParsed();
         return isEnabled() ? lifecycle(new InstanceMetadataClient(environment())) : Lifecycle.none();
+    }
+
+    private void warnIfNotParsed() {
+        if (spec == null && !isEnabled()) {
+            Log.of("lifecycle")
+                    .warn(
+                            "new LeaveOptions() selects no notice, so this lifecycle always reports Present; use"
+                                    + " Lifecycle.watching(Reason.SPOT, Reason.SCALE_IN), or Lifecycle.none() to ignore notices");
+        }
     }
 
     /**
@@ -86,14 +113,21 @@ public final class LeaveOptions extends OptionGroup {
      * @param leaveOn the notices that make the instance absent
      */
     public static Lifecycle lifecycle(InstanceMetadataClient metadata, Set<Reason> leaveOn) {
-        return new Lifecycle(new LeaveOptions().reader(metadata, leaveOn, Set.of()), List.of());
+        return new LeaveOptions().withoutHooks(metadata, leaveOn);
     }
 
-    NoticeReader reader(InstanceMetadataClient metadata, Set<Reason> implied, Set<Reason> observed) {
+    private Lifecycle withoutHooks(InstanceMetadataClient metadata, Set<Reason> implied) {
+        Timeline timeline = Timeline.system();
+        return new Lifecycle(
+                reader(metadata::read, implied, Set.of(), timeline), List.of(), Optional.empty(), timeline);
+    }
+
+    NoticeReader reader(
+            Function<String, Optional<String>> metadata, Set<Reason> implied, Set<Reason> observed, Timeline timeline) {
         Set<Reason> leaveOn = EnumSet.noneOf(Reason.class);
         leaveOn.addAll(reasons);
         leaveOn.addAll(implied);
         NoticeRules rules = new NoticeRules(rebalanceHold, maintenanceLead);
-        return new NoticeReader(metadata::read, leaveOn, observed, rules, InstantSource.system());
+        return new NoticeReader(metadata, leaveOn, observed, rules, timeline, TargetStateFile.of(environment()));
     }
 }

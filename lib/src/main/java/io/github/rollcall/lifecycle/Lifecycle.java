@@ -1,7 +1,9 @@
 package io.github.rollcall.lifecycle;
 
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.lifecycle.HookRules.Action;
 import io.github.rollcall.lifecycle.Presence.Absent;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.Durations;
@@ -10,14 +12,15 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * tool whether the instance should be present, and completes lifecycle hooks as the tool reports its progress.
  *
  * <p>{@link LeaveOptions} and {@link HookOptions} create it. If none of their options is given, it starts no thread,
- * makes no call and always reports {@link Presence#PRESENT}. Thread-safe.
+ * makes no call and always reports {@link Presence#PRESENT}. A script without those options uses {@link #watching}.
+ * Thread-safe.
  */
 @NullMarked
 public final class Lifecycle implements AutoCloseable {
@@ -36,30 +40,51 @@ public final class Lifecycle implements AutoCloseable {
     private static final Duration FIRST_POLL_PATIENCE = Duration.ofSeconds(2);
 
     private static final Duration FIRST_POLL_RETRY = Duration.ofMillis(400);
+
+    /** If only Auto Scaling has the lifecycle state, a start waits this long for it to respond. */
+    private static final Duration GROUP_PATIENCE = Duration.ofMinutes(2);
+
+    /** Auto Scaling can take this long to show a new state. */
+    private static final Duration VISIBLE_WITHIN = Duration.ofSeconds(10);
+
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration UNTIL_CHANGED = Duration.ofDays(1);
 
     private final Log log = Log.of("lifecycle");
     private final NoticeReader reader;
     private final List<HookClient> hooks;
+    private final Optional<GroupStateReader> group;
+    private final Timeline timeline;
     private final LifecycleReport report;
-    private final Object lock = new Object();
+    private final AtomicBoolean isReadingGroup = new AtomicBoolean();
+    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
     private volatile Progress progress = Progress.IN_TRANSITION;
+    private volatile boolean isStarted;
     private volatile boolean isClosed;
     private volatile Presence announced = Presence.PRESENT;
 
-    Lifecycle(NoticeReader reader, List<HookClient> hooks) {
+    Lifecycle(NoticeReader reader, List<HookClient> hooks, Optional<GroupStateReader> group, Timeline timeline) {
         this.reader = reader;
         this.hooks = List.copyOf(hooks);
+        this.group = group;
+        this.timeline = timeline;
         this.report = new LifecycleReport(reader, this.hooks);
     }
 
     /** Returns a lifecycle that watches nothing and has no hooks. */
     public static Lifecycle none() {
+        Timeline timeline = Timeline.system();
         NoticeRules rules = new NoticeRules(Duration.ZERO, Duration.ZERO);
-        return new Lifecycle(
-                new NoticeReader(path -> Optional.empty(), Set.of(), Set.of(), rules, InstantSource.system()),
-                List.of());
+        NoticeReader reader =
+                new NoticeReader(path -> Optional.empty(), Set.of(), Set.of(), rules, timeline, Optional.empty());
+        return new Lifecycle(reader, List.of(), Optional.empty(), timeline);
+    }
+
+    /**
+     * Returns a lifecycle without hooks that reads these notices from this instance's metadata service. A script can call
+     * {@link #presence} and {@link #awaitNotice} without starting or closing it.
+     */
+    public static Lifecycle watching(Reason first, Reason... more) {
+        return LeaveOptions.lifecycle(new InstanceMetadataClient(System.getenv()), EnumSet.of(first, more));
     }
 
     /**
@@ -75,28 +100,103 @@ public final class Lifecycle implements AutoCloseable {
         if (!reader.isEnabled()) {
             return;
         }
-        readOnce(shutdown);
+        isStarted = true;
+        readOnce(shutdown, GROUP_PATIENCE);
         Threads threads = new Threads(shutdown::fail);
-        threads.start("lifecycle", () -> {
-            while (!await(() -> isClosed, POLL)) {
-                reader.poll(reading -> announce(reading.presence(), changed));
+        timeline.repeat("lifecycle", POLL, () -> {
+            if (!isClosed) {
+                threads.watched(() -> poll(changed));
             }
+            if (group.isPresent() && reader.target().isMissing() && isReadingGroup.compareAndSet(false, true)) {
+                timeline.start("group", () -> threads.watched(() -> followGroup(group.get())));
+            }
+            return !isClosed;
         });
-        hooks.forEach(hook -> threads.start("hook", () -> drive(hook)));
+        hooks.forEach(hook -> timeline.start("hook", () -> threads.watched(() -> drive(hook))));
     }
 
     /** Reads the notices once and returns the presence. This is for commands that exit and do not call {@link #start}. */
     public Presence readOnce(Shutdown shutdown) {
-        long start = System.nanoTime();
-        RollcallException failure;
+        return readOnce(shutdown, Duration.ZERO);
+    }
+
+    private Presence readOnce(Shutdown shutdown, Duration groupPatience) {
+        long start = timeline.nanoTime();
         do {
-            reader.poll(reading -> announce(reading.presence(), unused -> {}));
+            poll(unused -> {});
+        } while (isTransient(reader.failure())
+                && timeline.since(start).compareTo(FIRST_POLL_PATIENCE) < 0
+                && shutdown.sleepUnlessStopped(FIRST_POLL_RETRY));
+        if (group.isPresent() && reader.target().isMissing()) {
+            // Without the metadata service, even the instance's ID may be unknown.
+            Duration patience = reader.failure() == null ? groupPatience : Duration.ZERO;
+            readGroup(group.get(), shutdown, patience);
+            // A command for another instance is often started by the very event that Auto Scaling does not show yet.
+            if (group.get().isRemote()
+                    && hasTerminationHook()
+                    && reader.reading().target() == TargetState.IN_SERVICE
+                    && shutdown.sleepUnlessStopped(VISIBLE_WITHIN)) {
+                readGroup(group.get(), shutdown, patience);
+            }
+        }
+        return reader.reading().presence();
+    }
+
+    private void readGroup(GroupStateReader source, Shutdown shutdown, Duration patience) {
+        long start = timeline.nanoTime();
+        do {
+            source.read().ifPresent(reader.target()::offer);
+        } while (isTransient(source.failure())
+                && timeline.since(start).compareTo(patience) < 0
+                && shutdown.sleepUnlessStopped(source.nextPause(reader.reading().target())));
+        poll(unused -> {});
+    }
+
+    private void followGroup(GroupStateReader source) {
+        while (!await(() -> isClosed, source.nextPause(reader.reading().target()))
+                && reader.target().isMissing()) {
+            source.read().ifPresent(reader.target()::offer);
+        }
+        isReadingGroup.set(false);
+    }
+
+    private static boolean isTransient(@Nullable RollcallException failure) {
+        return failure != null && failure.isTransient();
+    }
+
+    private void poll(Consumer<Presence> changed) {
+        reader.poll(reading -> announce(reading.presence(), changed));
+    }
+
+    /**
+     * Waits until a notice applies. If the metadata service fails during the wait, that is logged and polling continues.
+     *
+     * @return the notice, or nothing if none applies when the time is over
+     * @throws IllegalStateException if this lifecycle watches no notice
+     * @throws RollcallException if the notices cannot be read at the beginning or at the end of the wait
+     */
+    public Optional<Absent> awaitNotice(Duration limit) {
+        if (reader.leaveOn().isEmpty()) {
+            throw new IllegalStateException("this lifecycle watches no notice; create it with Lifecycle.watching");
+        }
+        long start = timeline.nanoTime();
+        Presence presence = isStarted ? presence() : readOnce(Shutdown.byCode());
+        RollcallException failure = reader.failure();
+        if (failure == null) {
+            while (presence instanceof Presence.Present
+                    && timeline.since(start).compareTo(limit) < 0
+                    && !await(() -> isClosed, POLL)) {
+                presence = presence();
+            }
             failure = reader.failure();
-        } while (failure != null
-                && failure.isTransient()
-                && System.nanoTime() - start < FIRST_POLL_PATIENCE.toNanos()
-                && !await(shutdown::isRequested, FIRST_POLL_RETRY));
-        return presence();
+        }
+        if (presence instanceof Absent absent) {
+            return Optional.of(absent);
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return Optional.empty();
     }
 
     /**
@@ -125,7 +225,7 @@ public final class Lifecycle implements AutoCloseable {
         while (!isClosed) {
             TargetState target = reader.reading().target();
             Progress seen = progress;
-            Duration pause = hook.step(target, seen).orElse(UNTIL_CHANGED);
+            Duration pause = hook.step(target, seen).orElse(Timeline.FOREVER);
             Action pending = hook.pending(target, seen);
             wake();
             await(
@@ -134,9 +234,24 @@ public final class Lifecycle implements AutoCloseable {
         }
     }
 
-    /** Returns whether the instance should be present, as of the last poll. */
+    /**
+     * Returns whether the instance should be present, according to the notices that this lifecycle watches. After
+     * {@link #start}, this is the result of the last poll. Before that, each call reads the notices.
+     */
     public Presence presence() {
+        if (!isStarted && !isClosed && reader.isEnabled()) {
+            poll(unused -> {});
+        }
         return reader.reading().presence();
+    }
+
+    /**
+     * Returns true if the termination hook keeps the instance running, or is about to. There is then time to retry, and
+     * a tool must not report {@link Progress#OUT} while the instance may still receive traffic.
+     */
+    public boolean isHeldByTerminationHook() {
+        return hooks.stream()
+                .anyMatch(hook -> hook.pending(reader.reading().target(), Progress.IN_TRANSITION) == Action.HEARTBEAT);
     }
 
     /** Returns true if Auto Scaling waits for this process to report {@link Progress#OUT} before a termination. */
@@ -149,8 +264,10 @@ public final class Lifecycle implements AutoCloseable {
      * A tool must report that value again before it registers after an absence.
      */
     public void report(Progress now) {
-        progress = now;
-        wake();
+        if (progress != now) {
+            progress = now;
+            wake();
+        }
     }
 
     /**
@@ -161,8 +278,8 @@ public final class Lifecycle implements AutoCloseable {
      * @return true if the warning was logged
      */
     public boolean warnIfLate(Duration needed, String advice) {
-        if (presence() instanceof Absent absent && absent.deadline() != null && !needed.isZero()) {
-            Duration left = Duration.between(Instant.now(), absent.deadline());
+        if (reader.reading().presence() instanceof Absent absent && absent.deadline() != null && !needed.isZero()) {
+            Duration left = Duration.between(timeline.instant(), absent.deadline());
             if (needed.compareTo(left) > 0) {
                 log.warn(
                         "the drain cannot finish before the deadline: it takes up to " + Durations.format(needed)
@@ -180,7 +297,7 @@ public final class Lifecycle implements AutoCloseable {
 
     /** Returns the line for {@code /readyz} while the instance is absent, and null otherwise. */
     public @Nullable String notReadyBecause() {
-        return presence() instanceof Absent absent ? absent.describe() : null;
+        return reader.reading().presence() instanceof Absent absent ? absent.describe() : null;
     }
 
     /** Returns the entries for the status page: the absence, a failing metadata service and failing hooks. */
@@ -199,21 +316,25 @@ public final class Lifecycle implements AutoCloseable {
      * @return false if a hook may still be waiting
      */
     public boolean finish() {
+        return finish(CLOSE_PATIENCE);
+    }
+
+    /**
+     * Waits for each hook that is due for completion, and then stops polling. Use it if the hook may not be active for a
+     * while: a group that drains its own load balancer stays in {@code Terminating} until that is done.
+     *
+     * @param patience the longest wait, which is at least 10 seconds; a call that AWS refuses is retried only that long
+     * @return false if a hook may still be waiting
+     */
+    public boolean finish(Duration patience) {
         boolean areDone = true;
         for (HookClient hook : hooks) {
-            BooleanSupplier isDone =
-                    () -> isClosed || hook.pending(reader.reading().target(), progress) != Action.COMPLETE;
-            if (!await(isDone, CLOSE_PATIENCE)) {
-                log.warn(
-                        "could not confirm that the lifecycle hook is completed; the instance may wait for its timeout",
-                        "hook",
-                        hook.hook().name());
-                areDone = false;
-            }
+            areDone &= isClosed || finish(hook, patience);
         }
+        boolean isUnread = group.map(GroupStateReader::failure).isPresent();
         if (!isClosed
-                && !hooks.isEmpty()
-                && reader.failure() != null
+                && isUnread
+                && reader.target().isMissing()
                 && reader.reading().target() == TargetState.UNKNOWN) {
             log.warn("the lifecycle state is unknown, so no lifecycle hook was completed");
             areDone = false;
@@ -223,36 +344,51 @@ public final class Lifecycle implements AutoCloseable {
         return areDone;
     }
 
-    /** Calls {@link #finish} and ignores its result. */
+    private boolean finish(HookClient hook, Duration patience) {
+        Supplier<Action> pending = () -> hook.pending(reader.reading().target(), progress);
+        await(() -> pending.get() != Action.COMPLETE, CLOSE_PATIENCE);
+        await(() -> pending.get() != Action.COMPLETE || hook.isRefused(), patience.minus(CLOSE_PATIENCE));
+        Action left = pending.get();
+        if (left != Action.NONE) {
+            String problem = left == Action.COMPLETE
+                    ? "could not confirm that the lifecycle hook is completed"
+                    : "the lifecycle hook was not completed because the instance has not left";
+            log.warn(
+                    problem + "; the instance may wait for its timeout",
+                    "hook",
+                    hook.hook().name());
+        }
+        return left == Action.NONE;
+    }
+
+    /** Calls {@link #finish()} and ignores its result. */
     @Override
     public void close() {
         finish();
     }
 
     private void wake() {
-        synchronized (lock) {
-            lock.notifyAll();
+        CompletableFuture<Void> change;
+        synchronized (this) {
+            change = nextChange;
+            nextChange = new CompletableFuture<>();
         }
+        change.complete(null);
     }
 
     /** Waits until the condition holds or the time is over, and returns whether the condition holds. */
     private boolean await(BooleanSupplier condition, Duration limit) {
-        long end = System.nanoTime() + limit.toNanos();
-        synchronized (lock) {
-            while (!condition.getAsBoolean()) {
-                long left = end - System.nanoTime();
-                if (left <= 0) {
-                    return false;
-                }
-                try {
-                    TimeUnit.NANOSECONDS.timedWait(lock, left);
-                } catch (InterruptedException e) {
-                    isClosed = true;
-                    Thread.currentThread().interrupt();
-                    return true;
-                }
+        long start = timeline.nanoTime();
+        while (true) {
+            CompletableFuture<Void> change = nextChange;
+            if (condition.getAsBoolean()) {
+                return true;
             }
-            return true;
+            Duration left = limit.minus(timeline.since(start));
+            if (left.isNegative() || left.isZero()) {
+                return false;
+            }
+            timeline.await(left, change);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.github.rollcall.lifecycle.Presence.Absent;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -35,6 +34,8 @@ final class NoticeReader {
     private final InstantSource clock;
     private final OutageLog outage = new OutageLog(Log.of("lifecycle"));
     private final Map<Reason, Absent> notices = new EnumMap<>(Reason.class);
+    private final TargetStateTracker target;
+    private boolean hasExpiredSpotNotice;
     private volatile Reading reading = new Reading(Presence.PRESENT, TargetState.UNKNOWN);
 
     /**
@@ -43,17 +44,20 @@ final class NoticeReader {
      * @param metadata returns the document at a path, or nothing for HTTP 404
      * @param leaveOn the notices that make the instance absent
      * @param observed further notices that are read but do not change the presence
+     * @param file keeps the target state for the next run
      */
     NoticeReader(
             Function<String, Optional<String>> metadata,
             Set<Reason> leaveOn,
             Set<Reason> observed,
             NoticeRules rules,
-            InstantSource clock) {
+            InstantSource clock,
+            Optional<TargetStateFile> file) {
         this.metadata = metadata;
         this.leaveOn = Set.copyOf(leaveOn);
         this.rules = rules;
         this.clock = clock;
+        this.target = new TargetStateTracker(file, () -> instanceId(Reason.SCALE_IN));
         polled.addAll(leaveOn);
         polled.addAll(observed);
     }
@@ -62,24 +66,28 @@ final class NoticeReader {
      * Reads every notice once. A new notice is reported immediately, so a slow request for another one does not delay
      * it. The end of a notice is reported only after all notices were read, because another one may have replaced it.
      */
-    void poll(Consumer<Reading> changed) {
+    synchronized void poll(Consumer<Reading> changed) {
         RollcallException failure = null;
-        TargetState target = reading.target();
         for (Reason reason : polled) {
             try {
-                Optional<String> document = read(reason);
                 if (reason == Reason.SCALE_IN) {
-                    target = document.map(NoticeRules::targetState).orElse(TargetState.UNKNOWN);
+                    readTargetState();
+                } else {
+                    readNotice(reason);
                 }
-                remember(reason, document, clock.instant());
             } catch (RollcallException e) {
                 failure = failure == null ? e : failure;
             }
             if (presence() instanceof Absent) {
-                publish(new Reading(presence(), target), changed);
+                publish(new Reading(presence(), target.state()), changed);
             }
         }
-        publish(new Reading(presence(), target), changed);
+        publish(new Reading(presence(), target.state()), changed);
+        try {
+            target.save();
+        } catch (RollcallException e) {
+            failure = failure == null ? e : failure;
+        }
         if (failure == null) {
             outage.recovered();
         } else {
@@ -87,22 +95,44 @@ final class NoticeReader {
         }
     }
 
-    private Optional<String> read(Reason reason) {
-        Optional<String> document = metadata.apply(NoticeRules.path(reason));
-        // HTTP 404 ends a notice only if it comes from a working metadata service, which always has an instance ID.
-        if (document.isEmpty()
-                && notices.containsKey(reason)
-                && metadata.apply("instance-id")
-                        .filter(INSTANCE_ID.asMatchPredicate())
-                        .isEmpty()) {
-            throw NoticeRules.malformed(reason);
+    private void readTargetState() {
+        try {
+            metadata.apply(NoticeRules.path(Reason.SCALE_IN))
+                    .map(NoticeRules::targetState)
+                    .ifPresentOrElse(target::found, target::notFound);
+        } catch (RollcallException e) {
+            target.failed();
+            throw e;
+        } finally {
+            remember(Reason.SCALE_IN, NoticeRules.scaleIn(target.state()));
         }
-        return document;
     }
 
-    private void remember(Reason reason, Optional<String> document, Instant now) {
-        Presence wanted =
-                document.map(text -> rules.presence(reason, text, now)).orElse(Presence.PRESENT);
+    private void readNotice(Reason reason) {
+        Optional<String> document = metadata.apply(NoticeRules.path(reason));
+        if (document.isEmpty() && notices.containsKey(reason)) {
+            // HTTP 404 ends a notice only if it comes from a working metadata service, which always has an instance ID.
+            instanceId(reason);
+        }
+        Presence wanted = document.map(text -> rules.presence(reason, text, clock.instant()))
+                .orElse(Presence.PRESENT);
+        if (reason == Reason.SPOT) {
+            boolean isExpired = document.isPresent() && wanted instanceof Presence.Present;
+            if (isExpired && !hasExpiredSpotNotice) {
+                Log.of("lifecycle").info("ignoring a Spot notice because its time passed more than 10 minutes ago");
+            }
+            hasExpiredSpotNotice = isExpired;
+        }
+        remember(reason, wanted);
+    }
+
+    private String instanceId(Reason neededFor) {
+        return metadata.apply("instance-id")
+                .filter(INSTANCE_ID.asMatchPredicate())
+                .orElseThrow(() -> NoticeRules.malformed(neededFor));
+    }
+
+    private void remember(Reason reason, Presence wanted) {
         if (wanted instanceof Absent absent && leaveOn.contains(reason)) {
             notices.put(reason, absent);
         } else {
@@ -128,6 +158,10 @@ final class NoticeReader {
 
     Reading reading() {
         return reading;
+    }
+
+    TargetStateTracker target() {
+        return target;
     }
 
     Set<Reason> leaveOn() {

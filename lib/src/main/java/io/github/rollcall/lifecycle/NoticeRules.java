@@ -33,6 +33,9 @@ final class NoticeRules {
     private static final Set<String> FINISHED_EVENTS = Set.of("completed", "canceled", "cancelled");
     private static final int MAX_NESTING = 8;
 
+    /** An instance that still runs this long after the announced time was resumed, or its interruption has failed. */
+    private static final Duration SPOT_NOTICE_EXPIRY = Duration.ofMinutes(10);
+
     private final Duration rebalanceHold;
     private final Duration maintenanceLead;
 
@@ -59,7 +62,7 @@ final class NoticeRules {
     Presence presence(Reason reason, String document, Instant now) {
         try {
             return switch (reason) {
-                case SPOT -> spot(object(json(document)));
+                case SPOT -> spot(object(json(document)), now);
                 case SCALE_IN -> scaleIn(targetState(document));
                 case MAINTENANCE -> maintenance(json(document), now);
                 case REBALANCE -> rebalance(object(json(document)), now);
@@ -84,20 +87,25 @@ final class NoticeRules {
                 ExitCode.UNAVAILABLE, "the metadata service returned an unexpected response for " + path(reason));
     }
 
-    private static Presence spot(JsonObject notice) {
+    private static Presence spot(JsonObject notice, Instant now) {
         String action = text(notice, "action");
         if (!SPOT_ACTIONS.contains(action)) {
             throw malformed(Reason.SPOT);
         }
-        Absent absent = new Absent(Reason.SPOT, "Spot interruption (" + action + ")", rfc3339(text(notice, "time")));
+        Instant time = rfc3339(text(notice, "time"));
+        if (now.isAfter(time.plus(SPOT_NOTICE_EXPIRY))) {
+            return Presence.PRESENT;
+        }
+        Absent absent = new Absent(Reason.SPOT, "Spot interruption (" + action + ")", time);
         return action.equals("terminate") ? absent.asPermanent() : absent;
     }
 
-    private static Presence scaleIn(TargetState state) {
+    /** Returns the presence that a target lifecycle state asks for. */
+    static Presence scaleIn(TargetState state) {
         Absent absent = new Absent(Reason.SCALE_IN, "target lifecycle state is " + state, null);
         return switch (state) {
             case UNKNOWN, IN_SERVICE -> Presence.PRESENT;
-            case STANDBY, DETACHED -> absent;
+            case STANDBY, DETACHED, REPLACING_ROOT_VOLUME -> absent;
             case TERMINATED, WARMED_STOPPED, WARMED_RUNNING, WARMED_HIBERNATED, WARMED_TERMINATED ->
                 absent.asPermanent();
         };

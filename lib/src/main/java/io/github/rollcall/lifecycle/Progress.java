@@ -9,6 +9,6 @@ public enum Progress {
     IN_TRANSITION,
     /** The instance is in service, so the launch hook is completed. */
     IN_SERVICE,
-    /** The drain and the linger are over or have timed out, so the termination hook is completed. */
+    /** The instance is deregistered, and the drain and the linger are over. The termination hook is completed. */
     OUT
 }

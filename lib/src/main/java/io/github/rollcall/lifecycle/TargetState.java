@@ -16,7 +16,9 @@ enum TargetState {
     WARMED_STOPPED("Warmed:Stopped"),
     WARMED_RUNNING("Warmed:Running"),
     WARMED_HIBERNATED("Warmed:Hibernated"),
-    WARMED_TERMINATED("Warmed:Terminated");
+    WARMED_TERMINATED("Warmed:Terminated"),
+    /** An instance refresh replaces the root volume. AWS documents this state only for the Auto Scaling API. */
+    REPLACING_ROOT_VOLUME("ReplacingRootVolume");
 
     private final String text;
 
@@ -29,6 +31,21 @@ enum TargetState {
         return Arrays.stream(values())
                 .filter(state -> state != UNKNOWN && state.text.equals(text))
                 .findFirst();
+    }
+
+    /** Returns the state that follows an actual lifecycle state, or nothing if that is not known. */
+    static Optional<TargetState> ofActual(String actual) {
+        return switch (actual.replaceFirst(":(Wait|Proceed|Retained)$", "")) {
+            case "Pending", "RootVolumeReplaced" -> Optional.of(IN_SERVICE);
+            case "EnteringStandby" -> Optional.of(STANDBY);
+            case "Detaching" -> Optional.of(DETACHED);
+            case "Terminating" -> Optional.of(TERMINATED);
+            // The state in which the pool keeps its instances makes no difference here.
+            case "Warmed:Pending" -> Optional.of(WARMED_RUNNING);
+            case "Warmed:Terminating" -> Optional.of(WARMED_TERMINATED);
+            case "ReplacingRootVolume" -> Optional.of(REPLACING_ROOT_VOLUME);
+            default -> parse(actual);
+        };
     }
 
     /** Returns true if the instance is entering a warm pool or is kept in one. */

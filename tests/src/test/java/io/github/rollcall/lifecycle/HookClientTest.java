@@ -1,66 +1,55 @@
 package io.github.rollcall.lifecycle;
 
-import static io.github.rollcall.harness.AwsProxy.ALWAYS;
 import static io.github.rollcall.lifecycle.Progress.IN_SERVICE;
 import static io.github.rollcall.lifecycle.Progress.IN_TRANSITION;
 import static io.github.rollcall.lifecycle.Progress.OUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.DURATION;
 
-import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.harness.AwsProxy;
-import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.Moto;
-import io.github.rollcall.harness.StandInAutoScaling;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 
-/** Takes a hook through its steps one at a time, with the real SDK and a stand-in for Auto Scaling. */
+/** Takes a hook through its steps one at a time, against the strict stand-in. */
 class HookClientTest {
-    private final MetadataServer metadata = MetadataServer.of("i-1", "10.0.0.1");
-    private final StandInAutoScaling group =
-            new StandInAutoScaling("i-1", metadata).launchHook("ready").terminationHook("drain");
-    private final AwsProxy aws = AwsProxy.before(Moto.shared()).with(group);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Simulation simulation = new Simulation(1);
+    private final StrictAws aws = new StrictAws(simulation);
+    private final ScalingInstance instance = aws.group("web")
+            .launchHook("ready", TIMEOUT)
+            .terminationHook("drain", TIMEOUT)
+            .instance("i-1");
     private final HookClient launch = client(Hook.Kind.LAUNCH, "ready");
     private final HookClient termination = client(Hook.Kind.TERMINATION, "drain");
 
-    @AfterEach
-    void stop() {
-        aws.close();
-        group.close();
-        metadata.close();
-    }
-
     private HookClient client(Hook.Kind kind, String name) {
-        Map<String, String> environment = Map.of(
-                "AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST",
-                "AWS_SECRET_ACCESS_KEY", "test",
-                "AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
-        InstanceMetadataClient here = new InstanceMetadataClient(environment);
-        AwsClients clients = new AwsClients(
-                new AwsClients.Settings(Moto.REGION, aws.url(), Duration.ofSeconds(30), 0), here, environment);
-        return new HookClient(new Hook(kind, name), new AutoScalingHookApi(clients, here::identity));
+        HookApi api =
+                new AutoScalingHookApi(aws.clients("i-1", 0), () -> new InstanceIdentity("i-1", null, null, null));
+        return new HookClient(new Hook(kind, name), api, simulation.host());
     }
 
     @Test
     void theLaunchHookIsCompletedOnceAndOnlyInService() {
-        group.launch();
+        instance.launch();
         assertThat(launch.step(TargetState.IN_SERVICE, IN_TRANSITION)).isEmpty();
-        assertThat(group.state()).isEqualTo("Pending:Wait");
+        assertThat(instance.state()).isEqualTo("Pending:Wait");
 
         assertThat(launch.step(TargetState.IN_SERVICE, IN_SERVICE)).isEmpty();
-        int calls = aws.calls(AwsProxy.ANY);
+        int calls = aws.calls(StrictAws.ANY).size();
         launch.step(TargetState.IN_SERVICE, IN_SERVICE);
 
-        assertThat(group.completions()).containsExactly("ready CONTINUE");
-        assertThat(aws.calls(AwsProxy.ANY)).isEqualTo(calls);
+        assertThat(instance.completions()).containsExactly("ready CONTINUE");
+        assertThat(aws.calls(StrictAws.ANY)).hasSize(calls);
     }
 
     @Test
@@ -71,56 +60,74 @@ class HookClientTest {
 
     @Test
     void bothHooksAreCompletedAroundAWarmPool() {
-        group.launchIntoWarmPool();
+        instance.launchIntoWarmPool();
         launch.step(TargetState.WARMED_RUNNING, OUT);
         assertThat(termination.step(TargetState.WARMED_RUNNING, OUT)).isEmpty();
-        assertThat(group.state()).isEqualTo("Warmed:Running");
+        assertThat(instance.state()).isEqualTo("Warmed:Running");
 
-        group.launch();
+        instance.launch();
         launch.step(TargetState.IN_SERVICE, IN_SERVICE);
         termination.step(TargetState.IN_SERVICE, IN_SERVICE);
-        assertThat(group.state()).isEqualTo("InService");
+        assertThat(instance.state()).isEqualTo("InService");
 
-        group.returnToWarmPool();
+        instance.returnToWarmPool();
         termination.step(TargetState.WARMED_RUNNING, OUT);
-        assertThat(group.completions()).containsExactly("ready CONTINUE", "ready CONTINUE", "drain CONTINUE");
+        assertThat(instance.completions()).containsExactly("ready CONTINUE", "ready CONTINUE", "drain CONTINUE");
     }
 
     @Test
     void heartbeatsAreSentUntilTheInstanceIsOut() {
-        group.terminate();
-        assertThat(termination.step(TargetState.TERMINATED, IN_SERVICE)).contains(Duration.ofSeconds(10));
-        assertThat(termination.step(TargetState.TERMINATED, IN_TRANSITION)).contains(Duration.ofSeconds(10));
-        assertThat(group.heartbeats()).containsExactly("drain", "drain");
-        assertThat(group.state()).isEqualTo("Terminating:Wait");
+        instance.terminate();
+        assertThat(termination.step(TargetState.TERMINATED, IN_SERVICE))
+                .get(DURATION)
+                .isBetween(Duration.ofSeconds(8), Duration.ofSeconds(10));
+        assertThat(termination.step(TargetState.TERMINATED, IN_TRANSITION))
+                .get(DURATION)
+                .isBetween(Duration.ofSeconds(8), Duration.ofSeconds(10));
+        assertThat(instance.heartbeats()).containsExactly("drain", "drain");
+        assertThat(instance.state()).isEqualTo("Terminating:Wait");
 
         assertThat(termination.step(TargetState.TERMINATED, OUT)).isEmpty();
-        assertThat(group.state()).isEqualTo("Terminating:Proceed");
+        assertThat(instance.state()).isEqualTo("Terminating:Proceed");
     }
 
     @Test
     void aMissingActionIsRetriedUntilTheInstanceWaits() {
-        group.announceTermination();
-        assertThat(termination.step(TargetState.TERMINATED, OUT)).isPresent();
-        group.terminate();
-        aws.error("CompleteLifecycleAction", 1, 400, "ValidationError", "No active Lifecycle Action found");
+        instance.terminateAfter(Duration.ofHours(1));
         assertThat(termination.step(TargetState.TERMINATED, OUT)).isPresent();
         assertThat(termination.failure()).isNull();
 
+        instance.terminate();
         assertThat(termination.step(TargetState.TERMINATED, OUT)).isEmpty();
-        assertThat(group.completions()).containsExactly("drain CONTINUE");
+        assertThat(instance.completions()).containsExactly("drain CONTINUE");
         assertThat(client(Hook.Kind.TERMINATION, "drain").step(TargetState.TERMINATED, OUT))
                 .as("a restart in Terminating:Proceed")
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theHookIsCompletedInTheGroupToWhichTheInstanceHasMoved(boolean isOldGroupDeleted) {
+        termination.check();
+        instance.moveTo(aws.group("other").terminationHook("drain", TIMEOUT)).terminate();
+        if (isOldGroupDeleted) {
+            aws.client(AutoScalingClient.class).deleteAutoScalingGroup(r -> r.autoScalingGroupName("web"));
+        }
+
+        termination.step(TargetState.TERMINATED, OUT);
+        termination.step(TargetState.TERMINATED, OUT);
+
+        assertThat(instance.completions()).containsExactly("drain CONTINUE");
+        assertThat(termination.failure()).isNull();
+    }
+
     @Test
     void standbyNeedsNoCall() {
         termination.check();
-        int calls = aws.calls(AwsProxy.ANY);
+        int calls = aws.calls(StrictAws.ANY).size();
 
         assertThat(termination.step(TargetState.STANDBY, OUT)).isEmpty();
-        assertThat(aws.calls(AwsProxy.ANY)).isEqualTo(calls);
+        assertThat(aws.calls(StrictAws.ANY)).hasSize(calls);
     }
 
     @ParameterizedTest
@@ -143,7 +150,7 @@ class HookClientTest {
                 "CompleteLifecycleAction"
             })
     void aMissingPermissionIsFoundBeforeItIsNeeded(String action) {
-        aws.refuse(action, ALWAYS);
+        aws.deny(action);
         assertThat(termination.step(TargetState.IN_SERVICE, IN_SERVICE)).isPresent();
         assertThat(termination.failure()).hasMessageContaining("autoscaling:" + action + " is not allowed");
 
@@ -154,18 +161,18 @@ class HookClientTest {
 
     @Test
     void theCheckDoesNotCompleteAWaitingHook() {
-        group.terminate();
+        instance.terminate();
         termination.check();
 
-        assertThat(group.state()).isEqualTo("Terminating:Wait");
+        assertThat(instance.state()).isEqualTo("Terminating:Wait");
     }
 
     @Test
     void aFailedCheckDoesNotPreventTheCompletion() {
-        aws.refuse("DescribeLifecycleHooks", ALWAYS);
-        group.terminate();
+        aws.deny("DescribeLifecycleHooks");
+        instance.terminate();
         termination.step(TargetState.TERMINATED, OUT);
 
-        assertThat(group.state()).isEqualTo("Terminating:Proceed");
+        assertThat(instance.state()).isEqualTo("Terminating:Proceed");
     }
 }

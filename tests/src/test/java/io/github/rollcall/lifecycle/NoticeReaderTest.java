@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.lifecycle.Presence.Absent;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,11 +35,12 @@ class NoticeReaderTest {
     private final List<Presence> changes = new ArrayList<>();
     private Instant now = Instant.parse("2026-03-01T12:00:00Z");
     private boolean isUnreachable;
+    private Optional<TargetStateFile> file = Optional.empty();
     private NoticeReader reader = reader(EnumSet.allOf(Reason.class), Set.of());
 
     private NoticeReader reader(Set<Reason> leaveOn, Set<Reason> observed) {
         NoticeRules rules = new NoticeRules(Duration.ofMinutes(10), Duration.ofMinutes(10));
-        return new NoticeReader(this::read, leaveOn, observed, rules, () -> now);
+        return new NoticeReader(this::read, leaveOn, observed, rules, () -> now, file);
     }
 
     private Optional<String> read(String path) {
@@ -62,7 +65,7 @@ class NoticeReaderTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"SPOT", "REBALANCE", "MAINTENANCE"})
     void theInstanceIsAbsentOnlyWhileTheNoticeIsThere(Reason reason) {
         assertThat(poll()).isEqualTo(Presence.PRESENT);
         assertThat(((Absent) poll(reason, NOTICES.get(reason))).reason()).isEqualTo(reason);
@@ -106,6 +109,7 @@ class NoticeReaderTest {
             Presence absent = poll(reason, NOTICES.get(reason));
             assertThat(poll(reason, garbage)).isInstanceOf(Absent.class).isEqualTo(absent);
             documents.remove(NoticeRules.path(reason));
+            poll(Reason.SCALE_IN, "InService");
         }
     }
 
@@ -147,6 +151,48 @@ class NoticeReaderTest {
         poll(Reason.SPOT, NOTICES.get(Reason.SPOT).replace("stop", spotAction));
 
         assertThat(((Absent) poll(Reason.SCALE_IN, state)).isPermanent()).isEqualTo(isPermanent);
+    }
+
+    @Test
+    void aMissingTargetStateKeepsTheLastOne() {
+        Presence standby = poll(Reason.SCALE_IN, "Standby");
+        documents.remove(NoticeRules.path(Reason.SCALE_IN));
+
+        assertThat(poll()).isInstanceOf(Absent.class).isEqualTo(standby);
+        assertThat(poll(Reason.SCALE_IN, "InService")).isEqualTo(Presence.PRESENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Standby,i-1,true",
+        "Detached,i-1,true",
+        "Standby,i-2,false",
+        "Warmed:Stopped,i-1,false",
+        "InService,i-1,false"
+    })
+    void standbySurvivesAStopAndStart(String state, String nextId, boolean isAbsent, @TempDir Path folder) {
+        file = TargetStateFile.of(Map.of("STATE_DIRECTORY", folder + ":/unused"));
+        reader = reader(Set.of(Reason.SCALE_IN), Set.of());
+        poll(Reason.SCALE_IN, "Standby");
+        poll(Reason.SCALE_IN, state);
+
+        documents.clear();
+        documents.put("instance-id", nextId);
+        reader = reader(Set.of(Reason.SCALE_IN), Set.of());
+
+        assertThat(poll() instanceof Absent).isEqualTo(isAbsent);
+        poll(Reason.SCALE_IN, "InService");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"terminate", "stop", "hibernate"})
+    void aSpotNoticeExpiresTenMinutesAfterItsTime(String action) {
+        now = now.plus(Duration.ofMinutes(12));
+        assertThat(poll(Reason.SPOT, NOTICES.get(Reason.SPOT).replace("stop", action)))
+                .isInstanceOf(Absent.class);
+        now = now.plusSeconds(1);
+        assertThat(poll()).isEqualTo(Presence.PRESENT);
     }
 
     @Test

@@ -3,9 +3,11 @@ package io.github.rollcall.lifecycle.internal;
 import io.github.rollcall.tool.DaemonThreads;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Real time and real threads. */
@@ -33,14 +35,14 @@ final class SystemTimeline implements Timeline {
 
     @Override
     public void await(Duration limit, CompletableFuture<?>... events) {
-        if (limit.isNegative() || limit.isZero()) {
+        if (limit.isNegative() || limit.isZero() || Stream.of(events).anyMatch(CompletableFuture::isDone)) {
             return;
         }
-        // With a single event, anyOf would leave a dependent behind after each timeout.
-        CompletableFuture<?>[] all = new CompletableFuture<?>[events.length + 1];
-        System.arraycopy(events, 0, all, 0, events.length);
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
-        all[events.length] = timer.completeOnTimeout(true, limit.toMillis() + 1, TimeUnit.MILLISECONDS);
+        CompletableFuture<?>[] all = Arrays.copyOf(events, events.length + 1);
+        all[events.length] = limit.compareTo(FOREVER) < 0
+                ? timer.completeOnTimeout(true, limit.toMillis() + 1, TimeUnit.MILLISECONDS)
+                : timer;
         CompletableFuture.anyOf(all).join();
         timer.complete(false);
     }

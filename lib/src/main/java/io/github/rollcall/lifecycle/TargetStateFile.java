@@ -1,0 +1,73 @@
+package io.github.rollcall.lifecycle;
+
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Remembers across a stop and start that the instance is on standby or detached, because the metadata service can forget
+ * that. The file has one line with the instance ID and the state. It exists only in those two states.
+ */
+@NullMarked
+record TargetStateFile(Path path) {
+    private static final int LARGEST = 1_024;
+
+    /** Returns the file in the unit's state directory, or nothing if systemd has not set one. */
+    static Optional<TargetStateFile> of(Map<String, String> environment) {
+        String directory = environment.getOrDefault("STATE_DIRECTORY", "").split(":", -1)[0];
+        return directory.isBlank()
+                ? Optional.empty()
+                : Optional.of(new TargetStateFile(Path.of(directory, "target-lifecycle-state")));
+    }
+
+    /** Returns true for the states in which an operator stops and starts an instance. Auto Scaling starts a warm one. */
+    static boolean keeps(TargetState state) {
+        return state == TargetState.STANDBY || state == TargetState.DETACHED;
+    }
+
+    /** Returns the saved state. A file that was copied from another instance, with an image, has none. */
+    Optional<TargetState> load(String instanceId) {
+        try {
+            String[] fields = TextFiles.read(path, LARGEST).strip().split(" ", -1);
+            return fields.length == 2 && fields[0].equals(instanceId)
+                    ? TargetState.parse(fields[1]).filter(TargetStateFile::keeps)
+                    : Optional.empty();
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            warn("read", e);
+            return Optional.empty();
+        }
+    }
+
+    void save(String instanceId, TargetState state) {
+        try {
+            Path temporary = path.resolveSibling(
+                    path.getFileName() + "." + ProcessHandle.current().pid());
+            Files.writeString(temporary, instanceId + " " + state + "\n");
+            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            warn("write", e);
+        }
+    }
+
+    void delete() {
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            warn("delete", e);
+        }
+    }
+
+    private void warn(String action, IOException e) {
+        Log.of("lifecycle").warn("cannot " + action + " " + path + ": " + RollcallException.reason(e));
+    }
+}
