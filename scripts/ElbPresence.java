@@ -141,7 +141,7 @@ class ElbPresence extends Tool {
         List<String> groupNames = namesOr(groups, "--target-group", "TARGET_GROUP");
         check(
                 everywhere || !names.isEmpty() || !groupNames.isEmpty(),
-                "no load balancer: give --elb NAME or --target-group NAME, or set ELB_NAME or TARGET_GROUP");
+                "no load balancer: specify --elb NAME or --target-group NAME, or set ELB_NAME or TARGET_GROUP");
         boolean once = mode.registerOnly || mode.deregisterOnly || mode.status || dryRun;
         AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
         List<Ref> refs = groupNames.stream().map(Ref::parse).toList();
@@ -183,7 +183,7 @@ class ElbPresence extends Tool {
         boolean fromVariable = given.isEmpty() && !value.isBlank() && !everywhere;
         List<String> names = fromVariable ? List.of(value.split(",", -1)) : given;
         if (names.stream().anyMatch(String::isBlank)) {
-            throw usage((fromVariable ? variable : option) + " has an empty name in it: expected NAME or NAME,NAME");
+            throw usage((fromVariable ? variable : option) + " contains an empty name: expected NAME or NAME,NAME");
         }
         return names.stream().map(String::strip).toList();
     }

@@ -1,8 +1,8 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.lifecycle.internal.Timeline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** What the daemon should be working towards. A change of the goal ends the current phase. Thread-safe. */
@@ -21,10 +21,12 @@ final class DesiredPresence {
     /** A goal and the period in which it holds. */
     static final class Phase implements Period {
         private final Goal goal;
+        private final Timeline timeline;
         private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-        private Phase(Goal goal) {
+        private Phase(Goal goal, Timeline timeline) {
             this.goal = goal;
+            this.timeline = timeline;
         }
 
         Goal goal() {
@@ -38,27 +40,29 @@ final class DesiredPresence {
 
         @Override
         public void sleep(Duration time) {
-            await(new CompletableFuture<>(), time);
+            timeline.await(time, end);
         }
 
         @Override
         public long nanoTime() {
-            return System.nanoTime();
+            return timeline.nanoTime();
         }
 
         /** Waits until the work is done, the limit is reached or this phase is over. */
         void await(CompletableFuture<?> work, Duration limit) {
-            CompletableFuture.anyOf(work, end)
-                    .completeOnTimeout(this, limit.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            timeline.await(limit, work, end);
         }
 
         void awaitEnd() {
-            end.join();
+            timeline.await(Timeline.FOREVER, end);
         }
     }
 
-    private Phase current = new Phase(Goal.PRESENT);
+    private Phase current;
+
+    DesiredPresence(Timeline timeline) {
+        current = new Phase(Goal.PRESENT, timeline);
+    }
 
     synchronized Phase current() {
         return current;
@@ -67,7 +71,7 @@ final class DesiredPresence {
     synchronized void set(Goal goal) {
         if (goal != current.goal && current.goal != Goal.STOPPED) {
             Phase previous = current;
-            current = new Phase(goal);
+            current = new Phase(goal, previous.timeline);
             previous.end.complete(null);
         }
     }

@@ -1,12 +1,14 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.TargetDeparture.Limits;
 import io.github.rollcall.elbpresence.TargetDeparture.Result;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
@@ -18,7 +20,6 @@ import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.TextTable;
@@ -46,6 +47,7 @@ public final class ElbPresenceService {
     private final TimingOptions timing;
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
+    private final Timeline timeline;
     private final ChangeHistory changes = new ChangeHistory();
     private final OtherPorts otherPorts = new OtherPorts();
     private final Map<String, Target> targetsByLabel = new LinkedHashMap<>();
@@ -73,6 +75,18 @@ public final class ElbPresenceService {
             TimingOptions timing,
             Shutdown shutdown,
             Lifecycle lifecycle) {
+        this(aws, identity, timing, shutdown, lifecycle, Timeline.system());
+    }
+
+    /** Creates a service on the given timeline, which a simulation replaces. */
+    ElbPresenceService(
+            AwsClients aws,
+            Supplier<InstanceIdentity> identity,
+            TimingOptions timing,
+            Shutdown shutdown,
+            Lifecycle lifecycle,
+            Timeline timeline) {
+        this.timeline = timeline;
         this.aws = aws;
         this.identity = identity;
         this.timing = timing;
@@ -90,7 +104,7 @@ public final class ElbPresenceService {
     }
 
     private Target add(String label, Supplier<LoadBalancer> finder) {
-        return targetsByLabel.computeIfAbsent(label, key -> new Target(label, finder, identity, changes));
+        return targetsByLabel.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
     }
 
     /**
@@ -113,7 +127,7 @@ public final class ElbPresenceService {
         // These signals are meant for a command, and must not kill this process.
         shutdown.forwardSignals(name -> {}, "USR1", "USR2");
         PresenceDaemon daemon = new PresenceDaemon(
-                List.copyOf(targetsByLabel.values()), otherPorts, timing, shutdown, lifecycle, monitoring);
+                List.copyOf(targetsByLabel.values()), otherPorts, timing, shutdown, lifecycle, monitoring, timeline);
         try (monitoring) {
             monitoring.start(new PresenceMonitor(daemon, lifecycle, aws.calls(), shutdown, changes));
             return daemon.run(command);
@@ -138,7 +152,7 @@ public final class ElbPresenceService {
         if (wait != null && code == ExitCode.OK) {
             lifecycle.report(Progress.IN_SERVICE);
         }
-        return Math.max(code, finishHooks());
+        return Math.max(code, finishHooks(wait == null ? Duration.ZERO : wait));
     }
 
     private int register(Target target) {
@@ -164,7 +178,8 @@ public final class ElbPresenceService {
     }
 
     /**
-     * Deregisters the instance, waits for the drain and the linger, and completes a waiting termination hook.
+     * Deregisters the instance, waits for the drain and the linger, and completes a waiting termination hook. The hook
+     * is not completed if the instance may still be registered.
      *
      * @return the highest exit code of all targets
      */
@@ -173,13 +188,18 @@ public final class ElbPresenceService {
             lifecycle.start(shutdown, presence -> {});
         }
         List<TargetDeparture> departures = new ArrayList<>();
-        TargetTasks tasks = new TargetTasks();
+        TargetTasks tasks = new TargetTasks(timeline);
         int searchCode = findTargets(target -> {
             TargetDeparture departure = new TargetDeparture(target, otherPorts);
             departures.add(departure);
             tasks.start(target, () -> deregister(departure));
         });
         int code = Math.max(searchCode, tasks.worstExitCode());
+        if (lifecycle.isHeldByTerminationHook() && departures.stream().anyMatch(TargetDeparture::hasSkippedDrain)) {
+            // The scale-in began after this command had started.
+            departures.forEach(departure -> tasks.start(departure.target(), () -> deregister(departure)));
+            code = Math.max(searchCode, tasks.worstExitCode());
+        }
         if (!timing.linger.isZero() && departures.stream().anyMatch(TargetDeparture::isDeregistered)) {
             log.info("lingering", "for", timing.linger);
             shutdown.sleep(timing.linger);
@@ -187,14 +207,21 @@ public final class ElbPresenceService {
         if (!lifecycle.hasTerminationHook()) {
             return code;
         }
-        lifecycle.report(Progress.OUT);
-        return Math.max(code, finishHooks());
+        if (searchCode == ExitCode.OK && departures.stream().allMatch(departure -> departure.isOut(lifecycle))) {
+            lifecycle.report(Progress.OUT);
+        }
+        return Math.max(code, finishHooks(TimingOptions.LONGEST_DRAIN));
     }
 
     private int deregister(TargetDeparture departure) {
         long retryUntil = shutdown.nanoTime() + timing.stopTimeout.toNanos();
         Result result = departure.leave(
-                Period.last(shutdown), new Limits(retryUntil, timing.drainLimit(lifecycle), () -> true));
+                Period.last(shutdown),
+                new Limits(
+                        retryUntil,
+                        timing.drainLimit(lifecycle),
+                        Optional.empty(),
+                        lifecycle::isHeldByTerminationHook));
         if (result instanceof Result.NothingToLeave nothing) {
             // A name that does not exist is probably mistyped. A target that the search found was deleted since.
             if (search.isEmpty()) {
@@ -207,14 +234,14 @@ public final class ElbPresenceService {
                     ? ExitCode.TEMPORARY
                     : failed.why().exit();
         }
-        if (!departure.isDrained()) {
+        if (departure.hasSkippedDrain() || result instanceof Result.NotDrained) {
             otherPorts.check(departure.target());
         }
         return result instanceof Result.Left ? ExitCode.OK : ExitCode.TEMPORARY;
     }
 
-    private int finishHooks() {
-        return lifecycle.finish() ? ExitCode.OK : ExitCode.TEMPORARY;
+    private int finishHooks(Duration patience) {
+        return lifecycle.finish(patience) ? ExitCode.OK : ExitCode.TEMPORARY;
     }
 
     /**
@@ -271,7 +298,7 @@ public final class ElbPresenceService {
     }
 
     private int forEachTarget(ToIntFunction<Target> action) {
-        TargetTasks tasks = new TargetTasks();
+        TargetTasks tasks = new TargetTasks(timeline);
         targetsByLabel.values().forEach(target -> tasks.start(target, () -> action.applyAsInt(target)));
         return tasks.worstExitCode();
     }
@@ -284,16 +311,10 @@ public final class ElbPresenceService {
 
     private int searchUntilComplete(MembershipSearch everywhere, Consumer<Target> found) {
         long giveUpAt = shutdown.nanoTime() + timing.stopTimeout.toNanos();
+        Polling polling = Polling.ofChanges(timeline::random);
         try {
-            RetryPolicies.SERVICE.retry(
-                    RollcallException::isTransient,
-                    pause -> {
-                        long left = giveUpAt - shutdown.nanoTime();
-                        shutdown.sleep(Duration.ofNanos(Math.min(pause.toNanos(), left)));
-                        return left > 0;
-                    },
-                    new OutageLog(log),
-                    () -> {
+            new Persistence(Period.last(shutdown), polling, new OutageLog(log))
+                    .retry(RollcallException::isTransient, giveUpAt, lifecycle::isHeldByTerminationHook, () -> {
                         everywhere.resume((label, loadBalancer) -> {
                             if (!targetsByLabel.containsKey(label)) {
                                 found.accept(add(label, () -> loadBalancer));

@@ -6,6 +6,7 @@ import io.github.rollcall.elbpresence.TargetDeparture.Limits;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,8 @@ final class PresenceDaemon {
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
-    private final DesiredPresence desired = new DesiredPresence();
+    private final Timeline timeline;
+    private final DesiredPresence desired;
     private final AtomicInteger internalErrorCode = new AtomicInteger(ExitCode.OK);
     private final Threads threads = new Threads(this::internalError);
 
@@ -53,13 +56,16 @@ final class PresenceDaemon {
             TimingOptions timing,
             Shutdown shutdown,
             Lifecycle lifecycle,
-            Monitoring monitoring) {
+            Monitoring monitoring,
+            Timeline timeline) {
         this.targets = targets;
         this.otherPorts = otherPorts;
         this.timing = timing;
         this.shutdown = shutdown;
         this.lifecycle = lifecycle;
         this.monitoring = monitoring;
+        this.timeline = timeline;
+        this.desired = new DesiredPresence(timeline);
         this.activities = registrations(desired.current());
     }
 
@@ -98,11 +104,15 @@ final class PresenceDaemon {
             // systemd must not wait for a registration: an instance in a warm pool has to finish booting.
             monitoring.ready(absent.describe());
             if (absent.deadline() != null) {
-                threads.start("deadline", this::warnIfLate);
+                start("deadline", this::warnIfLate);
             }
         } else {
             desired.set(Goal.PRESENT);
         }
+    }
+
+    private void start(String name, Runnable task) {
+        timeline.start(name, () -> threads.watched(task));
     }
 
     private List<TargetRegistration> registrations(Period period) {
@@ -119,9 +129,12 @@ final class PresenceDaemon {
         Readiness readiness = new Readiness(registrations, monitoring, log);
         Duration idle = monitoring.isServed() ? STATUS_REFRESH : TimingOptions.NEVER;
         for (TargetRegistration registration : registrations) {
-            threads.start(
+            start(
                     registration.target().label(),
                     () -> registration.keepRegistered(idle, () -> afterRound(phase, readiness)));
+        }
+        if (lifecycle.hasTerminationHook() || !timing.drainTimeout.isZero()) {
+            targets.forEach(target -> start(target.label(), () -> Drain.prepare(target, phase)));
         }
     }
 
@@ -144,19 +157,15 @@ final class PresenceDaemon {
 
     private void beAbsent(Phase phase) {
         Departure leaving = departure();
-        leaving.leave(phase, limits(timing.stopTimeout));
-        for (TargetDeparture target : leaving.targets()) {
-            threads.start(target.target().label(), () -> {
-                target.keepTrying(phase);
-                if (monitoring.isServed()) {
-                    target.followDrain(phase);
-                }
-            });
-        }
+        leaving.leaveUntilOut(phase, limits(timing.stopTimeout, lifecycle::isHeldByTerminationHook), target -> {
+            if (monitoring.isServed()) {
+                start(target.target().label(), () -> target.followDrain(phase));
+            }
+        });
         if (!phase.isOver()) {
             phase.sleep(leaving.remainingLinger(timing.linger, phase, log));
         }
-        if (!phase.isOver()) {
+        if (!phase.isOver() && leaving.isOut(lifecycle)) {
             log.info("out of service until the notice ends");
             report(Progress.OUT);
         }
@@ -166,14 +175,18 @@ final class PresenceDaemon {
     private Departure departure() {
         if (departure == null) {
             report(Progress.IN_TRANSITION);
-            departure = new Departure(targets, otherPorts);
+            departure = new Departure(targets, otherPorts, timeline);
             activities = departure.targets();
         }
         return departure;
     }
 
-    private Limits limits(Duration retryFor) {
-        return new Limits(System.nanoTime() + retryFor.toNanos(), timing.drainLimit(lifecycle), this::isServing);
+    private Limits limits(Duration retryFor, BooleanSupplier isHeld) {
+        return new Limits(
+                timeline.nanoTime() + retryFor.toNanos(),
+                timing.drainLimit(lifecycle),
+                command.map(running -> running::isRunning),
+                isHeld);
     }
 
     private void warnIfLate() {
@@ -202,23 +215,34 @@ final class PresenceDaemon {
             int departureCode = leaveForGood(phase);
             code = command.map(running -> running.stop(departureCode)).orElse(departureCode);
         }
-        lifecycle.close();
+        boolean areHooksDone = lifecycle.finish(hasCrashed() ? Duration.ZERO : timing.stopTimeout);
         shutdown.throwFailure();
-        return code;
+        return code == ExitCode.OK && !areHooksDone ? ExitCode.TEMPORARY : code;
     }
 
     private int leaveForGood(Phase phase) {
-        boolean hasCrashed = command.filter(SupervisedCommand::hasCrashed).isPresent();
+        boolean hasCrashed = hasCrashed();
         Duration retryFor =
                 hasCrashed && timing.stopTimeout.compareTo(AFTER_CRASH) > 0 ? AFTER_CRASH : timing.stopTimeout;
         Departure leaving = departure();
-        int code = leaving.leave(phase, limits(retryFor));
+        BooleanSupplier isHeld = () -> !hasCrashed && lifecycle.isHeldByTerminationHook();
+        int code = leaving.leave(phase, limits(retryFor, isHeld));
+        if (leaving.hasSkippedDrain() && isHeld.getAsBoolean()) {
+            // The scale-in began after the stop.
+            code = leaving.leave(phase, limits(retryFor, isHeld));
+        }
         if (isServing()) {
             Duration linger = leaving.remainingLinger(timing.linger, phase, log);
             command.ifPresentOrElse(running -> running.awaitExit(linger), () -> shutdown.sleep(linger));
         }
-        report(Progress.OUT);
+        if (leaving.isOut(lifecycle)) {
+            report(Progress.OUT);
+        }
         return Math.max(code, internalErrorCode.get());
+    }
+
+    private boolean hasCrashed() {
+        return command.filter(SupervisedCommand::hasCrashed).isPresent();
     }
 
     /** Returns true if requests may still be in progress. */

@@ -3,6 +3,7 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.Failure.Contact;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -16,8 +17,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Target {
+    /** AWS can take this long to show a registration or a deregistration. */
+    static final Duration VISIBLE_WITHIN = Duration.ofSeconds(10);
+
     /** The load balancer as it was looked up, and the form in which this instance is its member. */
     private record Resolved(LoadBalancer loadBalancer, Member member) {}
 
@@ -43,7 +50,9 @@ final class Target {
     private final Supplier<LoadBalancer> finder;
     private final Supplier<InstanceIdentity> identity;
     private final ChangeHistory changes;
-    private final Object changeLock = new Object();
+    private final Timeline timeline;
+    private final AtomicReference<CompletableFuture<Boolean>> lastChange =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
     private final AtomicLong requests = new AtomicLong();
     private final AtomicReference<Observation> observation = new AtomicReference<>(
             new Observation(0, new MemberHealth(null, State.UNKNOWN, "not checked yet", ""), Instant.EPOCH));
@@ -51,6 +60,10 @@ final class Target {
     private volatile @Nullable Resolved resolved;
     private volatile @Nullable Member member;
     private volatile Contact contact = Contact.NEVER_REGISTERED;
+    private volatile Optional<Duration> knownDrainTime = Optional.empty();
+
+    /** This is when a registration was sent that has not been seen in service since. */
+    private volatile OptionalLong registeredAt = OptionalLong.empty();
 
     /**
      * Creates a target without making a call.
@@ -58,12 +71,18 @@ final class Target {
      * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
      * @param finder looks up the load balancer
      */
-    Target(String label, Supplier<LoadBalancer> finder, Supplier<InstanceIdentity> identity, ChangeHistory changes) {
+    Target(
+            String label,
+            Supplier<LoadBalancer> finder,
+            Supplier<InstanceIdentity> identity,
+            ChangeHistory changes,
+            Timeline timeline) {
         this.label = label;
         this.log = Log.of(label);
         this.finder = finder;
         this.identity = identity;
         this.changes = changes;
+        this.timeline = timeline;
     }
 
     /** Makes a call. If the load balancer is not found, looks it up once more, because it may have been recreated. */
@@ -105,17 +124,20 @@ final class Target {
     }
 
     private MemberHealth observe(long sequence, MemberHealth health) {
-        Observation next = new Observation(sequence, health, Instant.now());
+        Observation next = new Observation(sequence, health, timeline.instant());
         observation.updateAndGet(last -> last.sequence > sequence ? last : next);
         if (health.isRegistered()) {
             contact = Contact.MAY_BE_REGISTERED;
+        }
+        if (health.state() == State.IN_SERVICE) {
+            registeredAt = OptionalLong.empty();
         }
         return health;
     }
 
     /** Registers the instance unless the period is over, and returns whether AWS has accepted a registration. */
     boolean register(Period period) {
-        synchronized (changeLock) {
+        return inTurn(() -> {
             try {
                 if (!change(period, found -> found.loadBalancer.register(List.of(found.member)))) {
                     return false;
@@ -126,14 +148,15 @@ final class Target {
                 throw e;
             }
             contact = Contact.MAY_BE_REGISTERED;
+            registeredAt = OptionalLong.of(period.nanoTime());
             logChange("registered");
             return true;
-        }
+        });
     }
 
     /** Deregisters the instance unless the period is over, and returns whether AWS has accepted a deregistration. */
     boolean deregister(Period period) {
-        synchronized (changeLock) {
+        return inTurn(() -> {
             if (!change(period, found -> found.loadBalancer.deregister(List.of(found.member)))) {
                 return false;
             }
@@ -142,7 +165,24 @@ final class Target {
             }
             logChange("deregistered");
             return true;
+        });
+    }
+
+    /** Runs a change after the previous one has ended. */
+    private boolean inTurn(BooleanSupplier change) {
+        CompletableFuture<Boolean> mine = new CompletableFuture<>();
+        try {
+            timeline.await(Timeline.FOREVER, Objects.requireNonNull(lastChange.getAndSet(mine)));
+            return change.getAsBoolean();
+        } finally {
+            mine.complete(true);
         }
+    }
+
+    /** Returns true if a health that reads as absent can predate this process's own registration. */
+    boolean mayHideRegistration(Period period) {
+        OptionalLong sentAt = registeredAt;
+        return sentAt.isPresent() && period.since(sentAt.getAsLong()).compareTo(VISIBLE_WITHIN) < 0;
     }
 
     private boolean change(Period period, Consumer<Resolved> request) {
@@ -170,11 +210,28 @@ final class Target {
     /** Returns how long the load balancer drains a member, or nothing if that cannot be read. */
     Optional<Duration> drainTime() {
         try {
-            return call(found -> found.loadBalancer.drainTime());
+            return refreshDrainTime();
         } catch (RollcallException e) {
             log.debug("cannot read the deregistration delay: " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** Reads the deregistration delay, and throws a RollcallException if that fails. */
+    Optional<Duration> refreshDrainTime() {
+        Optional<Duration> time = call(found -> found.loadBalancer.drainTime());
+        knownDrainTime = time;
+        return time;
+    }
+
+    /** Returns the deregistration delay as it was last read. It may have changed since. */
+    Optional<Duration> knownDrainTime() {
+        return knownDrainTime;
+    }
+
+    /** Returns a number from 0 to below 1, for jitter. */
+    double random() {
+        return timeline.random();
     }
 
     String label() {

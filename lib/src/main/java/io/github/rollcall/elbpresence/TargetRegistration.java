@@ -1,12 +1,11 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.elbpresence.Failure.Contact;
-import io.github.rollcall.loadbalancer.HealthWaiter;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.OutageLog;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
@@ -18,13 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Registers the instance with one target and keeps it registered for one period. One thread may act. */
 @NullMarked
 final class TargetRegistration implements Activity {
-    /** AWS can take this long to show a registration or a deregistration. */
-    private static final Duration VISIBLE_WITHIN = Duration.ofSeconds(10);
-
     /** The health is polled this rarely if the IAM policy allows registering but not reading the health. */
     private static final Duration DENIED_POLL = Duration.ofMinutes(5);
 
-    private static final Duration FIRST_POLL = Duration.ofMillis(500);
     private static final Duration UNUSED_POLL = Duration.ofSeconds(30);
 
     /** What is known about the registration. */
@@ -45,6 +40,7 @@ final class TargetRegistration implements Activity {
     private final TimingOptions timing;
     private final Period period;
     private final OutageLog outage;
+    private final Polling polling;
     private final long startedAt;
     private final Stage firstStage;
 
@@ -58,6 +54,7 @@ final class TargetRegistration implements Activity {
         this.timing = timing;
         this.period = period;
         this.outage = new OutageLog(target.log());
+        this.polling = Polling.ofReads(target::random);
         this.startedAt = period.nanoTime();
         this.lastRegisteredAt = startedAt;
         this.firstStage = target.contact() == Contact.NEVER_REGISTERED ? Stage.UNREGISTERED : Stage.RETURNING;
@@ -84,8 +81,8 @@ final class TargetRegistration implements Activity {
 
     private void keepRegistered(Duration idlePoll, Duration within, BooleanSupplier isDone) {
         Duration idle = min(timing.reassertInterval, idlePoll);
-        for (Duration poll = FIRST_POLL; !period.isOver(); poll = HealthWaiter.longer(poll)) {
-            Duration pause = round(poll, idle);
+        while (!period.isOver()) {
+            Duration pause = round(idle);
             Duration left = within.minus(period.since(startedAt));
             if (isDone.getAsBoolean() || period.isOver() || left.isNegative() || left.isZero()) {
                 return;
@@ -95,10 +92,10 @@ final class TargetRegistration implements Activity {
     }
 
     /** Checks the health, registers if that is due, and returns the time until the next round. */
-    private Duration round(Duration poll, Duration idle) {
+    private Duration round(Duration idle) {
         try {
-            if (isDue() && register()) {
-                refreshHealth();
+            if (polling.call(() -> isDue() && register())) {
+                polling.call(this::refreshHealth);
             }
         } catch (RollcallException e) {
             return period.isOver() ? Duration.ZERO : failed(e);
@@ -110,8 +107,9 @@ final class TargetRegistration implements Activity {
         failure = null;
         MemberHealth health = target.health();
         logChange(health);
-        boolean isRechecked = stage == Stage.UNCERTAIN || hasReturnedWithin(VISIBLE_WITHIN);
-        Duration settled = isRechecked ? min(idle, VISIBLE_WITHIN) : idle;
+        boolean isRechecked = stage == Stage.UNCERTAIN || hasReturnedWithin(Target.VISIBLE_WITHIN);
+        Duration settled = isRechecked ? min(idle, Target.VISIBLE_WITHIN) : idle;
+        Duration poll = polling.nextPause();
         return switch (health.state()) {
             case IN_SERVICE -> settled;
             case UNUSED -> min(settled, UNUSED_POLL);
@@ -148,10 +146,10 @@ final class TargetRegistration implements Activity {
     private MemberHealth refreshHealth() {
         MemberHealth health = target.refreshHealth();
         if (health.isRegistered()) {
-            boolean isEarly = period.since(startedAt).compareTo(VISIBLE_WITHIN) < 0;
+            boolean isEarly = period.since(startedAt).compareTo(Target.VISIBLE_WITHIN) < 0;
             stage = isEarly && !isAccepted() ? Stage.UNCERTAIN : Stage.SEEN;
             lastRegisteredAt = period.nanoTime();
-        } else if (stage == Stage.SEEN && hasReturnedWithin(VISIBLE_WITHIN.multipliedBy(3))) {
+        } else if (stage == Stage.SEEN && hasReturnedWithin(Target.VISIBLE_WITHIN.multipliedBy(3))) {
             // The earlier health predated this process's own deregistration, which has only now become visible.
             stage = Stage.ACCEPTED;
         }
@@ -198,7 +196,7 @@ final class TargetRegistration implements Activity {
             target.log().error(String.valueOf(error.getMessage()));
         }
         boolean isUnreadable = kind == Failure.Kind.RETRIED && !isStarting && AwsErrors.isDenied(error);
-        Duration pause = isUnreadable ? DENIED_POLL : RetryPolicies.SERVICE.delay(outage.failures());
+        Duration pause = isUnreadable ? DENIED_POLL : polling.nextPause();
         failure = new Failure(error, kind, Instant.now().plus(pause));
         return pause;
     }

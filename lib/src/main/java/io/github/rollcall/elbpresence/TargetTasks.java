@@ -1,6 +1,6 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
@@ -14,12 +14,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TargetTasks {
     private final Map<Target, CompletableFuture<Integer>> exitCodes = new LinkedHashMap<>();
+    private final Timeline timeline;
+
+    TargetTasks(Timeline timeline) {
+        this.timeline = timeline;
+    }
 
     /** Starts a task that returns an exit code. An exception is logged and turned into an exit code. */
     void start(Target target, IntSupplier task) {
         CompletableFuture<Integer> code = CompletableFuture.supplyAsync(
-                () -> exitCodeOf(target, task),
-                work -> new DaemonThreads(target.label()).newThread(work).start());
+                () -> exitCodeOf(target, task), work -> timeline.start(target.label(), work));
         exitCodes.put(target, code);
     }
 
@@ -48,6 +52,7 @@ final class TargetTasks {
 
     /** Waits for every task and returns the highest exit code. */
     int worstExitCode() {
+        timeline.await(Timeline.FOREVER, all());
         return exitCodes.values().stream()
                 .mapToInt(CompletableFuture::join)
                 .max()

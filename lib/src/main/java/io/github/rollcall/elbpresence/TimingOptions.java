@@ -46,7 +46,8 @@ public final class TimingOptions extends OptionGroup {
             names = "--stop-timeout",
             paramLabel = "DURATION",
             defaultValue = "90s",
-            description = "How long a failing deregistration is retried (default: ${DEFAULT-VALUE}).")
+            description =
+                    "How long a failing deregistration is retried if no termination hook is waiting (default: ${DEFAULT-VALUE}).")
     Duration stopTimeout = Duration.ofSeconds(90);
 
     @Mixin

@@ -1,5 +1,6 @@
 package io.github.rollcall.loadbalancer;
 
+import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
@@ -8,13 +9,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Polls a member's health until it is as wanted: often at first, then every 5 seconds, also after a failure. Immutable.
+ * Polls a member's health until it is as wanted: often at first, then four times a minute, and less if AWS throttles. Immutable.
  *
  * @param source may throw a {@link RollcallException} @param nanoTime as {@link System#nanoTime()}
  * @param pause waits that long, and returns whether to go on, as {@link Shutdown#sleepUnlessStopped}
  */
 public record HealthWaiter(Supplier<MemberHealth> source, Predicate<Duration> pause, LongSupplier nanoTime) {
-    private static final Duration FIRST = Duration.ofMillis(250);
     private static final Duration MOST = Duration.ofSeconds(5);
 
     /** How a wait ended, and after how long. @param lastWords what the last poll brought, for a message */
@@ -23,11 +23,12 @@ public record HealthWaiter(Supplier<MemberHealth> source, Predicate<Duration> pa
     /** Waits until the health is as wanted. @param timeout the longest wait, or null for none */
     public Result until(Predicate<MemberHealth> isWanted, Duration timeout) {
         long start = nanoTime.getAsLong();
-        for (Duration poll = FIRST; ; poll = longer(poll)) {
+        Polling polling = Polling.ofReads();
+        while (true) {
             boolean isReached = false;
             String words;
             try {
-                MemberHealth now = source.get();
+                MemberHealth now = polling.call(source);
                 words = now.words();
                 isReached = isWanted.test(now);
             } catch (RollcallException f) {
@@ -35,6 +36,7 @@ public record HealthWaiter(Supplier<MemberHealth> source, Predicate<Duration> pa
             }
             // The last poll is at the end: until then it may yet be as wanted.
             Duration after = Duration.ofNanos(nanoTime.getAsLong() - start);
+            Duration poll = polling.nextPause();
             Duration left = timeout == null ? poll : timeout.minus(after);
             boolean isOver = isReached || left.isNegative() || left.isZero();
             if (isOver || !pause.test(left.compareTo(poll) < 0 ? left : poll)) {

@@ -97,7 +97,7 @@ public final class TargetGroupClient implements LoadBalancer {
         TargetTypeEnum type = group.targetType();
         if (type != TargetTypeEnum.INSTANCE && type != TargetTypeEnum.IP) {
             throw new RollcallException(
-                    ExitCode.CONFIG, "its targets are of type " + group.targetTypeAsString() + ", not instance or ip");
+                    ExitCode.CONFIG, "the target type is " + group.targetTypeAsString() + ", not instance or ip");
         }
         return new TargetGroupClient(client, group, port);
     }
@@ -142,8 +142,8 @@ public final class TargetGroupClient implements LoadBalancer {
         if (address == null || ofIpv6 != address.indexOf(':') >= 0) {
             throw new RollcallException(
                     ExitCode.CONFIG,
-                    "its targets are " + (ofIpv6 ? "IPv6" : "IPv4")
-                            + " addresses, and this instance's is not known: give --private-ip");
+                    "the target group needs an " + (ofIpv6 ? "IPv6" : "IPv4")
+                            + " address, and this instance's address is unknown; specify --private-ip");
         }
         return new Member(address, port);
     }

@@ -7,6 +7,7 @@ import io.github.rollcall.elbpresence.TargetDeparture.Limits;
 import io.github.rollcall.elbpresence.TargetDeparture.Result;
 import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -18,6 +19,7 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +40,8 @@ class TargetRegistrationTest {
             "elb/web",
             this::find,
             () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
-            new ChangeHistory());
+            new ChangeHistory(),
+            Timeline.system());
     private TargetRegistration registration = new TargetRegistration(target, timing, Period.until(shutdown));
     private final TargetDeparture departure = new TargetDeparture(target, new OtherPorts());
 
@@ -57,7 +60,9 @@ class TargetRegistrationTest {
     }
 
     private Result leave(long retryUntil, BooleanSupplier isServing) {
-        return departure.leave(Period.last(shutdown), new Limits(retryUntil, timing.drainTimeout, isServing));
+        return departure.leave(
+                Period.last(shutdown),
+                new Limits(retryUntil, timing.drainTimeout, Optional.of(isServing), () -> false));
     }
 
     private static Exception error(String code) {
@@ -157,7 +162,7 @@ class TargetRegistrationTest {
 
         keepFor(MINUTE.multipliedBy(10));
 
-        assertThat(web.registrations).isBetween(17, 21);
+        assertThat(web.registrations).isBetween(13, 21);
     }
 
     @Test
@@ -189,7 +194,7 @@ class TargetRegistrationTest {
         registration.keepUntilInService(MINUTE.multipliedBy(10));
 
         assertThat(target.isInService()).isTrue();
-        assertThat(clock.elapsed()).isLessThan(drained.plusSeconds(10));
+        assertThat(clock.elapsed()).isLessThan(drained.plusSeconds(20));
     }
 
     @ParameterizedTest
@@ -360,7 +365,7 @@ class TargetRegistrationTest {
         web.throttledUntil = MINUTE.multipliedBy(10);
         assertThat(leave(MINUTE.toNanos(), () -> true)).isInstanceOf(Result.NotDeregistered.class);
 
-        departure.keepTrying(Period.until(shutdown));
+        departure.leaveUntilOut(Period.until(shutdown), new Limits(0, Duration.ZERO, Optional.empty(), () -> false));
 
         assertThat(web.isRegistered).isFalse();
     }

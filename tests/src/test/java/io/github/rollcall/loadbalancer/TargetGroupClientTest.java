@@ -151,8 +151,8 @@ class TargetGroupClientTest {
         assertThatThrownBy(() -> group(addresses).member(instance))
                 .isInstanceOfSatisfying(
                         RollcallException.class, f -> assertThat(f.exit()).isEqualTo(78))
-                .hasMessage("its targets are " + expected
-                        + " addresses, and this instance's is not known: give --private-ip");
+                .hasMessage("the target group needs an " + expected
+                        + " address, and this instance's address is unknown; specify --private-ip");
     }
 
     @Test

@@ -18,9 +18,9 @@ class CommandLineTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            elb-presence                                        | no load balancer: give --elb NAME or --target-group NAME
+            elb-presence                                        | no load balancer: specify --elb NAME or --target-group NAME
             elb-presence --no-such-option                       | Unknown option: '--no-such-option'
-            elb-presence --elb a,,b                             | --elb has an empty name in it
+            elb-presence --elb a,,b                             | --elb contains an empty name
             elb-presence --target-group api:99999               | 'api:99999' is not a target group
             elb-presence --target-group a/b                     | 'a/b' is not a target group
             elb-presence --elb a --drain-timeout 5y             | '5y' is not a duration: expected a number with ms, s, m, h or d
@@ -100,7 +100,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ELB_NAME,'a,',64,ELB_NAME has an empty name in it",
+        "ELB_NAME,'a,',64,ELB_NAME contains an empty name",
         "AWS_ENDPOINT_URL,not a url,78,AWS_ENDPOINT_URL is 'not a url': expected an http or https URL",
         "AWS_ENDPOINT_URL,foo,78,AWS_ENDPOINT_URL is 'foo'"
     })
