@@ -12,9 +12,12 @@
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:route53
 //DEPS software.amazon.awssdk:url-connection-client
+//DEPS io.prometheus:prometheus-metrics-core
+//DEPS io.prometheus:prometheus-metrics-exposition-textformats
 //DEPS org.wiremock:wiremock:3.13.2
 //DEPS org.awaitility:awaitility:4.3.0
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
+//SOURCES ../src/main/java/io/github/rollcall/harness/aws/*.java
 
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Measurements;
@@ -22,12 +25,16 @@ import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.aws.FleetDeparture;
+import io.github.rollcall.tool.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 
 class ElbPresenceBench {
@@ -81,11 +88,39 @@ class ElbPresenceBench {
             System.out.printf("elb-presence, %d runs in turn after a warm-up%n%s", runs, measured);
             System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(moto, id, runs));
         }
+        System.out.printf("%n1,000 instances leave at once (simulated time), %d seeds%n%s", runs, fleet(runs));
         System.out.printf(
                 "%ndownloads: elb-presence %.1f MiB; awscli and botocore %s MiB unpacked%n",
                 jars().map(ElbPresenceBench::size).mapToLong(Long::longValue).sum() / 1024.0 / 1024.0,
                 pythonPackages());
         System.exit(0);
+    }
+
+    /** Scales in a simulated fleet under AWS's request limits. The results depend only on the seed. */
+    static Measurements fleet(int seeds) {
+        int size = 1_000;
+        double shortest = FleetDeparture.shortestPossible(size).toSeconds();
+        Log.configure(Log.Format.text, Level.OFF);
+        Measurements measured = new Measurements();
+        for (int seed = 1; seed <= seeds; seed++) {
+            for (int delay : new int[] {30, 300}) {
+                String who = "deregistration delay " + delay + " s";
+                System.err.printf("seed %d: %s%n", seed, who);
+                FleetDeparture fleet =
+                        FleetDeparture.simulate(seed, size, Duration.ofSeconds(delay), Duration.ofMinutes(5));
+                measured.add(who, "all deregistered s", fleet.deregistered().toMillis() / 1e3);
+                measured.add(
+                        who, "times the shortest possible", fleet.deregistered().toMillis() / 1e3 / shortest);
+                measured.add(
+                        who,
+                        "longest wait after the drain s",
+                        fleet.longestExtraWait().toMillis() / 1e3);
+                measured.add(who, "AWS calls per instance", fleet.callsPerInstance());
+                measured.add(
+                        who, "released early or timed out", fleet.violations().size());
+            }
+        }
+        return measured;
     }
 
     private static void warmUp(Moto moto, String web, ToolRunner tool) throws InterruptedException {

@@ -82,9 +82,16 @@ public final class AwsProxy implements AutoCloseable {
                         .withBody("<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>")));
     }
 
+    /** A server that implements some operations in place of moto. */
+    public interface StandIn {
+        List<String> operations();
+
+        URI url();
+    }
+
     /** Sends the calls for lifecycle hooks to a stand-in, because moto cannot complete hooks. Faults still apply. */
-    public AwsProxy with(StandInAutoScaling group) {
-        StandInAutoScaling.OPERATIONS.forEach(operation -> route(operation, group.url()));
+    public AwsProxy with(StandIn group) {
+        group.operations().forEach(operation -> route(operation, group.url()));
         return this;
     }
 

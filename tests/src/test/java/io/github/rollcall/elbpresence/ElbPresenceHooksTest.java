@@ -10,13 +10,15 @@ import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
-import io.github.rollcall.harness.StandInAutoScaling;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.TrafficBalancer;
+import io.github.rollcall.harness.aws.StandInAutoScaling;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Tests how elb-presence completes the lifecycle hooks of its Auto Scaling group. */
@@ -183,10 +185,38 @@ class ElbPresenceHooksTest extends InstanceScene {
         assertThat(group.state()).isEqualTo("Terminating:Proceed");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theHookOfAnotherInstanceIsCompleted(boolean isOutsideEc2) {
+        group.terminate();
+        MetadataServer here =
+                closedAfterwards(MetadataServer.of("i-0bastion", "10.0.0.9").targetState("InService"));
+
+        var run = withHooks("--deregister-only", "--instance-id", id)
+                .on(isOutsideEc2 ? here.is(MetadataServer.Mood.TURNED_OFF) : here)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(group.completions()).containsExactly("drain CONTINUE");
+    }
+
+    @Test
+    void anIncompleteSearchDoesNotCompleteTheHook() {
+        group.terminate();
+        aws.refuse("DescribeLoadBalancers", ALWAYS).refuse("DescribeTargetGroups", ALWAYS);
+
+        var run = elbPresence("--deregister-only", "--everywhere", "--termination-hook", "drain")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(77);
+        assertThat(group.completions()).isEmpty();
+    }
+
     @Test
     void anUnknownLifecycleStateIsNotReportedAsSuccess() {
         group.terminate();
         metadata.failing(MetadataServer.TARGET_STATE, Integer.MAX_VALUE);
+        aws.refuse("DescribeAutoScalingInstances", ALWAYS);
 
         var run = withHooks("--deregister-only").run();
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.StandInAutoScaling;
+import io.github.rollcall.harness.aws.StandInAutoScaling;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -82,7 +82,7 @@ public final class ScalingInstance {
         return setItem(MetadataServer.TARGET_STATE, null);
     }
 
-    /** Moves the instance towards service, as after a launch, standby or a warm pool. It waits for the launch hooks. */
+    /** Moves the instance towards service, as after a launch or a warm pool. It waits for the launch hooks. */
     public ScalingInstance launch() {
         return begin(LAUNCH, Duration.ZERO);
     }
@@ -127,6 +127,11 @@ public final class ScalingInstance {
     /** Puts the instance on standby, which involves no hook. */
     public ScalingInstance standby() {
         return withoutHooks("Standby", "Standby");
+    }
+
+    /** Returns the instance from standby, which involves no hook either. */
+    public ScalingInstance exitStandby() {
+        return withoutHooks("InService", "InService");
     }
 
     /** Detaches the instance. Auto Scaling no longer lists it. */

@@ -6,7 +6,7 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
-import io.github.rollcall.harness.StandInAutoScaling;
+import io.github.rollcall.harness.aws.StandInAutoScaling;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -3,9 +3,9 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.StandInAutoScaling;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.TrafficBalancer;
+import io.github.rollcall.harness.aws.StandInAutoScaling;
 import io.github.rollcall.install.boot.FaultyServer.Fault;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,0 +1,146 @@
+package io.github.rollcall.harness.aws;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.elbpresence.ElbPresenceService;
+import io.github.rollcall.elbpresence.TimingOptions;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
+import io.github.rollcall.process.Monitoring;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.Shutdown;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Runs the real elb-presence, with all its threads, in a simulation. One object serves any number of instances. */
+public final class SimulatedPresence {
+    /** This is the default of {@code --aws-retries}. */
+    private static final int RETRIES = 2;
+
+    private static final class Options {
+        @Option(names = "--elb")
+        List<String> elbs = new ArrayList<>();
+
+        @Option(names = "--target-group", split = ",")
+        List<String> groups = new ArrayList<>();
+
+        @Option(names = "--remote", description = "Stands for --instance-id on another host.")
+        boolean isRemote;
+
+        @Mixin
+        TimingOptions timing = new TimingOptions();
+
+        @Mixin
+        LeaveOptions leave = new LeaveOptions();
+
+        @Mixin
+        HookOptions hooks = new HookOptions();
+    }
+
+    /** One process. */
+    public static final class Run {
+        private final Simulation.Host host;
+        private final Shutdown shutdown;
+        private Integer exitCode;
+
+        private Run(Simulation.Host host) {
+            this.host = host;
+            this.shutdown = host.shutdown();
+        }
+
+        /** Requests a stop, as SIGTERM does. */
+        public void stop() {
+            shutdown.request("SIGTERM");
+        }
+
+        /** Ends the process immediately. */
+        public void kill() {
+            host.kill();
+        }
+
+        /** Returns the exit code, or null while the process runs. */
+        public Integer exitCode() {
+            return exitCode;
+        }
+    }
+
+    private final Simulation simulation;
+    private final StrictAws aws;
+    private final Options options = new Options();
+
+    /** Parses the options for targets, timing, notices and hooks, which are separated by spaces. */
+    public SimulatedPresence(Simulation simulation, StrictAws aws, String arguments) {
+        this.simulation = simulation;
+        this.aws = aws;
+        options.leave.readEnvironment(Map.of());
+        new CommandLine(options)
+                .registerConverter(Duration.class, Durations::parse)
+                .parseArgs(arguments.split(" ", -1));
+    }
+
+    /** Starts the daemon on an instance. */
+    public Run daemon(ScalingInstance instance) {
+        return start(instance, service -> service.run(List.of(), Monitoring.none()));
+    }
+
+    /** Starts a mode such as {@link ElbPresenceService#deregisterOnly}. */
+    public Run start(ScalingInstance instance, ToIntFunction<ElbPresenceService> mode) {
+        Run run = new Run(simulation.host());
+        ElbPresenceService service = service(instance, run);
+        service.add(options.elbs, options.groups.stream().map(Ref::parse).toList());
+        run.host.start(instance.id(), () -> {
+            run.exitCode = mode.applyAsInt(service);
+            simulation.after(Duration.ZERO, run::kill);
+        });
+        return run;
+    }
+
+    /** The constructors that take a timeline are package-private, so that they do not become part of the API. */
+    private ElbPresenceService service(ScalingInstance instance, Run run) {
+        AwsClients clients = aws.clients(instance.id(), RETRIES);
+        Supplier<InstanceIdentity> identity = () -> new InstanceIdentity(instance.id(), null, StrictAws.REGION, null);
+        Function<String, Optional<String>> metadata = options.isRemote ? path -> Optional.empty() : instance::metadata;
+        BooleanSupplier isRemote = () -> options.isRemote;
+        try {
+            Method factory = HookOptions.class.getDeclaredMethod(
+                    "lifecycle",
+                    LeaveOptions.class,
+                    Function.class,
+                    BooleanSupplier.class,
+                    Supplier.class,
+                    AwsClients.class,
+                    Timeline.class);
+            factory.setAccessible(true);
+            Object lifecycle = options.hooks.isEnabled() || options.leave.isEnabled()
+                    ? factory.invoke(options.hooks, options.leave, metadata, isRemote, identity, clients, run.host)
+                    : Lifecycle.none();
+            Constructor<ElbPresenceService> constructor = ElbPresenceService.class.getDeclaredConstructor(
+                    AwsClients.class,
+                    Supplier.class,
+                    TimingOptions.class,
+                    Shutdown.class,
+                    Lifecycle.class,
+                    Timeline.class);
+            constructor.setAccessible(true);
+            return constructor.newInstance(clients, identity, options.timing, run.shutdown, lifecycle, run.host);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("the constructors of elb-presence have changed", e);
+        }
+    }
+}
