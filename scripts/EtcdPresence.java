@@ -15,6 +15,7 @@
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
 //DEPS net.java.dev.jna:jna
 
+import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.containers.DiscoveryOptions;
 import io.github.rollcall.containers.DockerContainers;
@@ -24,6 +25,8 @@ import io.github.rollcall.containers.EtcdPresenceService;
 import io.github.rollcall.containers.PresenceOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
@@ -70,6 +73,15 @@ class EtcdPresence extends Tool {
     private DrainOptions drain;
 
     @Mixin
+    private LeaveOptions leave;
+
+    @Mixin
+    private HookOptions hooks;
+
+    @Mixin
+    private AwsOptions aws;
+
+    @Mixin
     private IdentityOptions identity;
 
     @Mixin
@@ -87,6 +99,7 @@ class EtcdPresence extends Tool {
 
     @Override
     public Integer call() {
+        drain.with(leave, hooks, aws);
         if (check.isRequested()) {
             return new EtcdPresenceCheck(this::docker, etcd, presence, discovery, identity, drain).run(check);
         }

@@ -9,15 +9,18 @@ import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
- * The options that decide when etcd-presence withdraws all containers, and how long it then waits for their traffic to end. Use it
+ * The options that decide how long etcd-presence waits for the traffic to end after it has withdrawn all containers. Use it
  * as a {@code @Mixin}. All of it is off by default. The script must depend on the AWS SDK's modules for Auto Scaling, both kinds of
  * load balancers and Route 53, which are loaded only if a hook is named.
  */
@@ -25,6 +28,8 @@ import picocli.CommandLine.Option;
 @Command(optionListHeading = "Draining:%n")
 public final class DrainOptions extends OptionGroup {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
+    private static final List<String> AWS_OPTIONS =
+            List.of("--region", "--endpoint-url", "--aws-timeout", "--aws-retries");
 
     @Option(
             names = "--linger",
@@ -38,17 +43,27 @@ public final class DrainOptions extends OptionGroup {
             description = "With --termination-hook, wait at most this long for the drain (default: 10m).")
     private @Nullable Duration timeout;
 
-    @Mixin
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
     private LeaveOptions leave = new LeaveOptions();
-
-    @Mixin
     private HookOptions hooks = new HookOptions();
-
-    @Mixin
     private AwsOptions aws = new AwsOptions();
 
     /** Creates the options with their defaults. */
     public DrainOptions() {}
+
+    /**
+     * Adds the command's options for notices, hooks and AWS. Without them, no notice is followed and no hook is completed.
+     *
+     * @return this object
+     */
+    public DrainOptions with(LeaveOptions leave, HookOptions hooks, AwsOptions aws) {
+        this.leave = leave;
+        this.hooks = hooks;
+        this.aws = aws;
+        return this;
+    }
 
     /**
      * Returns the validated options. It makes no request yet.
@@ -56,12 +71,21 @@ public final class DrainOptions extends OptionGroup {
      * @param ttl the TTL of the keys
      */
     Draining draining(IdentityOptions identity, Duration ttl) {
+        AWS_OPTIONS.forEach(option ->
+                check(hooks.isEnabled() || !isGiven(option), option + " requires --launch-hook or --termination-hook"));
         Optional<AwsClients> clients =
                 hooks.isEnabled() ? Optional.of(aws.clients(identity.metadata())) : Optional.empty();
         Lifecycle lifecycle = clients.isPresent() ? hooks.lifecycle(leave, identity, clients.get()) : leave.lifecycle();
         check(timeout == null || lifecycle.hasTerminationHook(), "--drain-timeout requires --termination-hook");
         return new Draining(
                 lifecycle, clients, hooks.hasLaunchHook(), linger, timeout == null ? DEFAULT_TIMEOUT : timeout, ttl);
+    }
+
+    private boolean isGiven(String option) {
+        CommandLine line = command == null ? null : command.commandLine();
+        return line != null
+                && line.getParseResult() != null
+                && line.getParseResult().hasMatchedOption(option);
     }
 
     LeaveOptions leave() {

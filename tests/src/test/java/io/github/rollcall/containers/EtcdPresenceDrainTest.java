@@ -13,8 +13,11 @@ import io.github.rollcall.harness.aws.StrictAws;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code --linger} and the lifecycle hooks of etcd-presence, with a real dockerd, etcd and lbmanager. */
 class EtcdPresenceDrainTest extends EtcdPresenceScene {
@@ -130,11 +133,32 @@ class EtcdPresenceDrainTest extends EtcdPresenceScene {
         assertThat(etcd().all(path + "/")).isEmpty();
     }
 
-    @Test
-    void aDrainTimeoutNeedsAHook() {
-        Run run = tool("--drain-timeout", "1m").run();
+    @ParameterizedTest
+    @ValueSource(strings = {"--drain-timeout", "--aws-timeout"})
+    void anOptionForHooksNeedsAHook(String option) {
+        Run run = tool(option, "1m").run();
 
         assertThat(run.exit()).isEqualTo(64);
-        assertThat(run.err()).contains("--drain-timeout requires --termination-hook");
+        assertThat(run.err()).contains(option + " requires", "--termination-hook");
+    }
+
+    @Test
+    void theEndOfANoticeCancelsTheLinger() {
+        labelled(web);
+        // Only a process can be ended during its linger.
+        ToolRunner.Run run = closed(
+                process("--container", web, "--announce", "--config-path", path, "--leave-on", "spot", "--linger", "1h")
+                        .env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString())
+                        .start());
+        run.says("ready");
+
+        metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
+        run.says("lingering").says("the drain cannot finish before the deadline");
+        assertThat(etcd().all(path + "/")).isEmpty();
+
+        metadata.without(MetadataServer.SPOT);
+        run.says(web + ": published", 2);
+        metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
+        run.says("lingering", 2);
     }
 }
