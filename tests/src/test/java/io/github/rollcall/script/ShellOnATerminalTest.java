@@ -14,7 +14,7 @@ class ShellOnATerminalTest {
     /** Starts its arguments on a terminal, types each line when the expected text has appeared, and prints what was shown. */
     private static final String TERMINAL =
             """
-            import fcntl, os, pty, re, struct, sys, termios
+            import fcntl, os, pty, re, select, struct, sys, termios
             pid, terminal = pty.fork()
             if pid == 0:
                 os.execv(sys.argv[1], sys.argv[1:])
@@ -28,6 +28,8 @@ class ShellOnATerminalTest {
             ]:
                 shown = ''
                 while not re.search(expected, shown, re.S):
+                    if not select.select([terminal], [], [], 300)[0]:
+                        sys.exit("timed out while waiting for " + expected)
                     text = os.read(terminal, 4096).decode()
                     shown += text
                     print(re.sub(r'\\x1b(\\[[0-9;?]*[a-zA-Z]|[=>])|\\r', '', text), end='', flush=True)
@@ -59,7 +61,7 @@ class ShellOnATerminalTest {
                     .startsWith("The variable rc is")
                     .contains(
                             """
-                            $2 ==> [
+                            $1 ==> [
                               tg/api i-0123456789abcdef0:8080 in service
                               tg/api i-0fedcba9876543210:8080 in service
                             ]

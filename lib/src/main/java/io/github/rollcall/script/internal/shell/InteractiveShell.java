@@ -5,7 +5,6 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import jdk.jshell.tool.JavaShellToolBuilder;
@@ -23,18 +22,30 @@ public final class InteractiveShell {
             Type rc. and press Tab to see all methods. Ctrl-C stops a wait, and /exit leaves.
             """;
 
-    /** JShell's own modes cut a long list in the middle. */
-    private static final List<String> FEEDBACK = List.of(
-            "/set mode rollcall concise -quiet",
-            "/set truncation rollcall 1000000",
-            "/set prompt rollcall \"rollcall> \" \"     ...> \"",
-            "/set feedback rollcall");
+    /** JShell's own feedback modes cut a long list in the middle. They are defined too late to be copied, so this one is complete. */
+    private static final String FEEDBACK =
+            """
+            /set mode rollcall -quiet
+            /set prompt rollcall 'rollcall> ' '     ...> '
+            /set truncation rollcall 1000000
+            /set format rollcall pre '|  '
+            /set format rollcall post '%n'
+            /set format rollcall errorpre '|  '
+            /set format rollcall errorpost '%n'
+            /set format rollcall errorline '{post}{pre}    {err}'
+            /set format rollcall display ''
+            /set format rollcall display '{name} ==> {value}{post}' ok-primary-expression,varvalue,assignment,varinit
+            /set format rollcall display '{pre}{name} needs {unresolved}{errors}{post}' defined,notdefined
+            """;
 
     private InteractiveShell() {}
 
     /** Returns the code that the user gave to {@code /exit}, or 0. */
     public static int run() throws Exception {
-        Path startup = startupFile();
+        Path startup = temporaryFile(Prelude.snippets());
+        // JShell defines its feedback modes after the start-up file has run, so these commands need a file of their
+        // own.
+        Path feedback = temporaryFile(FEEDBACK.lines().toList());
         try {
             System.out.print(HELP);
             // The user's own JShell settings and history are neither read nor changed.
@@ -44,17 +55,17 @@ public final class InteractiveShell {
                             "--execution",
                             SnippetProvider.NAME,
                             "--feedback",
-                            "concise",
+                            "rollcall",
                             "--startup",
-                            startup.toString());
+                            startup.toString(),
+                            feedback.toString());
         } finally {
             Files.deleteIfExists(startup);
+            Files.deleteIfExists(feedback);
         }
     }
 
-    private static Path startupFile() {
-        List<String> lines = new ArrayList<>(Prelude.snippets());
-        lines.addAll(FEEDBACK);
+    private static Path temporaryFile(List<String> lines) {
         try {
             return Files.write(Files.createTempFile("rollcall", ".jsh"), lines);
         } catch (IOException e) {
