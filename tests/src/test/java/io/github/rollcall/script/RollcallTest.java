@@ -2,14 +2,18 @@ package io.github.rollcall.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.tool.RollcallException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.model.Instance;
@@ -51,6 +55,26 @@ class RollcallTest {
         assertFails(69, "127.0.0.1:9", () -> rc.backups("s3://backups/etcd"));
         assertFails(69, "127.0.0.1:9", rc::keys);
         assertFails(69, "127.0.0.1:9", rc::awaitNotice);
+    }
+
+    /** After Ctrl-C in the shell, a later notice must not run the rest of the abandoned line. */
+    @Test
+    void anInterruptEndsTheWaitForANotice() {
+        try (MetadataServer metadata = MetadataServer.of("i-0123456789abcdef0", "10.0.0.1")) {
+            FutureTask<Notice> wait = new FutureTask<>(Rollcall.open(
+                    Map.of("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString()))::awaitNotice);
+            Thread thread = new Thread(wait);
+            thread.setDaemon(true);
+            thread.start();
+            await().until(() -> metadata.requests(MetadataServer.SPOT) >= 2);
+
+            thread.interrupt();
+
+            assertThat(wait)
+                    .failsWithin(Duration.ofMinutes(2))
+                    .withThrowableThat()
+                    .withMessageContaining("interrupted");
+        }
     }
 
     @Test
