@@ -15,6 +15,8 @@ record Persistence(Period period, Polling polling, OutageLog outage) {
     /** A step is not repeated if less time than this remains. */
     private static final Duration LAST_CHANCE = Duration.ofMillis(500);
 
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+
     /**
      * Returns the result of the first attempt that succeeds, or throws the last failure.
      *
@@ -45,9 +47,9 @@ record Persistence(Period period, Polling polling, OutageLog outage) {
         if (left.compareTo(LAST_CHANCE) < 0) {
             return false;
         }
-        Duration pause = polling.nextPause();
-        Duration half = left.dividedBy(2);
-        period.sleep(pause.compareTo(half) < 0 ? pause : half);
+        // With longer pauses, a fleet would leave part of AWS's request limit unused and miss its deadline.
+        long share = Math.max(left.toMillis() / 5, Math.min(left.toMillis() / 2, SHORTEST_PAUSE.toMillis()));
+        period.sleep(Duration.ofMillis(Math.min(polling.nextPause().toMillis(), share)));
         return !period.isOver();
     }
 }
