@@ -11,17 +11,24 @@ import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.observe.AwsMemberSource;
+import io.github.rollcall.membership.internal.observe.Goal;
+import io.github.rollcall.membership.internal.observe.MemberWait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One seeded run of two replicas under random changes of keys and random faults. */
 final class Campaign implements AutoCloseable {
@@ -75,7 +82,16 @@ final class Campaign implements AutoCloseable {
         }
         aws.afterEachCall(call -> {
             if (!call.operation().matches("(Describe|List|Get).*")) {
-                checkRules();
+                String target = Stream.of("LoadBalancerName", "TargetGroupArn", "HostedZoneId")
+                        .flatMap(field -> call.request().getValueForField(field, String.class).stream())
+                        .findFirst()
+                        .orElseThrow();
+                String name = target.startsWith("arn:") ? target.split("/", -1)[1] : target;
+                checkRules(subjects.stream()
+                        .map(Subject::id)
+                        .filter(id -> (id.name() + "/").startsWith(name + "/"))
+                        .findFirst()
+                        .orElseThrow());
             }
         });
         time.checkAtEveryStep(() -> {
@@ -101,8 +117,9 @@ final class Campaign implements AutoCloseable {
     }
 
     /** Runs after every change in AWS and of a record in etcd. Nothing else can break a rule. */
-    private void checkRules() {
-        for (Subject subject : subjects) {
+    private void checkRules(LoadBalancerId changed) {
+        for (Subject subject :
+                subjects.stream().filter(some -> some.id().equals(changed)).toList()) {
             Set<String> now = subject.registered().get();
             for (String member : lastSeen.getOrDefault(subject.id(), Set.of())) {
                 if (!now.contains(member)) {
@@ -133,6 +150,40 @@ final class Campaign implements AutoCloseable {
     /** Deletes all keys at once. */
     void withdrawAll() {
         List.copyOf(etcd.keys.keySet()).forEach(etcd::delete);
+    }
+
+    /**
+     * Deletes all keys of the first target group at once. Each instance then waits for its drain as {@code announce} does before
+     * it completes its termination hook.
+     *
+     * @return the time until the last wait has ended
+     */
+    Duration scaleIn(Duration drainTimeout) {
+        Subject group = subjects.get(1);
+        Duration start = time.elapsed();
+        AtomicInteger waiting = new AtomicInteger(group.candidates().size());
+        for (String member : group.candidates()) {
+            etcd.delete(group.folder() + member);
+            time.host().start(member, () -> {
+                MemberWait wait = new MemberWait(
+                        new AwsMemberSource(aws.clients(member, 2)),
+                        (kind, name) -> Optional.empty(),
+                        time::nanoTime,
+                        random::nextDouble);
+                MemberWait.Outcome outcome = wait.until(
+                        Goal.DRAINED, List.of(MemberKey.parse(group.folder() + member)), drainTimeout, delay -> {
+                            time.sleep(delay);
+                            return true;
+                        });
+                assertThat(aws.targetGroup("api0").state(member))
+                        .as("%s after %s", member, outcome)
+                        .isEqualTo(Balancer.State.ABSENT);
+                waiting.decrementAndGet();
+            });
+        }
+        assertThat(time.runUntil(() -> waiting.get() == 0, drainTimeout.multipliedBy(2)))
+                .isTrue();
+        return time.elapsed().minus(start);
     }
 
     /** Applies random events, some seconds apart. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,19 +19,27 @@ import org.junit.jupiter.api.Test;
  */
 @Tag(Tier.SLOW)
 class LbManagerCampaignTest {
+    private final List<String> figures = new ArrayList<>();
+
+    /** The output of a run is discarded with lbmanager's log, so the figures are printed afterwards. */
+    @AfterEach
+    void printFigures() {
+        figures.forEach(System.out::println);
+    }
+
     private static LongStream seeds(int count) {
         Long seed = Long.getLong("rollcall.seed");
         return seed == null ? LongStream.range(0, count) : LongStream.of(seed);
     }
 
     private static void run(long seed, int perType, int members, Consumer<Campaign> script) {
-        InProcess.logOf(() -> {
-            try (Campaign campaign = new Campaign(seed, perType, members)) {
-                script.accept(campaign);
-            } catch (AssertionError e) {
-                throw new AssertionError("-Drollcall.seed=" + seed + ": " + e.getMessage(), e);
-            }
-        });
+        InProcess.Recording discardedLog = new InProcess.Recording();
+        try (discardedLog;
+                Campaign campaign = new Campaign(seed, perType, members)) {
+            script.accept(campaign);
+        } catch (AssertionError e) {
+            throw new AssertionError("-Drollcall.seed=" + seed + ": " + e.getMessage(), e);
+        }
     }
 
     /** With two members per load balancer, the last key is deleted often. */
@@ -55,10 +64,25 @@ class LbManagerCampaignTest {
             int before = campaign.trace().size();
             campaign.withdrawAll();
             Duration left = campaign.converge();
-            System.out.printf(
-                    "joined in %s, left in %s with %d requests%n",
-                    joined, left, campaign.trace().size() - before);
+            figures.add(String.format(
+                    "joined in %s, left in %s with %d requests",
+                    joined, left, campaign.trace().size() - before));
             campaign.recover();
+        }));
+    }
+
+    /** The instances' polls and lbmanager's requests share the account's limit. The deregistration delay is 5 minutes. */
+    @Test
+    void noAnnouncedInstanceEndsItsWaitBeforeItsDrain() {
+        int instances = Tier.size(200, 1_000);
+        seeds(1).forEach(seed -> run(seed, 1, instances, campaign -> {
+            campaign.announceAll();
+            campaign.recover();
+            int before = campaign.trace().size();
+            Duration time = campaign.scaleIn(Duration.ofMinutes(10));
+            figures.add(String.format(
+                    "%d instances drained in %s with %d requests each",
+                    instances, time, (campaign.trace().size() - before) / instances));
         }));
     }
 

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,7 +48,7 @@ final class Replica implements ReconcileQueue.Scheduler {
     private final Simulation time;
     private final Simulation.Host host;
     private final SimulatedEtcd etcd;
-    private final Runnable checkRules;
+    private final Consumer<LoadBalancerId> checkRules;
     private final KeyIndex keys = new KeyIndex(SimulatedEtcd.PATH);
     private final ReconcileLoop loop;
     private final Activation activation;
@@ -57,7 +58,12 @@ final class Replica implements ReconcileQueue.Scheduler {
     private Duration reachableAt = Duration.ZERO;
     private Duration watchesAt = Duration.ZERO;
 
-    Replica(Simulation time, SimulatedEtcd etcd, StrictAws aws, ChangeRules.Policy policy, Runnable checkRules) {
+    Replica(
+            Simulation time,
+            SimulatedEtcd etcd,
+            StrictAws aws,
+            ChangeRules.Policy policy,
+            Consumer<LoadBalancerId> checkRules) {
         this.time = time;
         this.etcd = etcd;
         this.checkRules = checkRules;
@@ -222,7 +228,7 @@ final class Replica implements ReconcileQueue.Scheduler {
         public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
             write(() -> {
                 etcd.managed.put(balancer, Set.copyOf(members));
-                checkRules.run();
+                checkRules.accept(balancer);
             });
         }
 
@@ -230,7 +236,7 @@ final class Replica implements ReconcileQueue.Scheduler {
         public void removeManaged(LoadBalancerId balancer) {
             write(() -> {
                 etcd.managed.remove(balancer);
-                checkRules.run();
+                checkRules.accept(balancer);
             });
         }
 

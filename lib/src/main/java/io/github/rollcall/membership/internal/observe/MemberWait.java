@@ -50,7 +50,8 @@ public final class MemberWait {
         this(source, dnsChanges, nanoTime, () -> ThreadLocalRandom.current().nextDouble());
     }
 
-    MemberWait(MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime, DoubleSupplier jitter) {
+    /** Creates an object whose pauses vary by the given numbers from 0 to below 1. */
+    public MemberWait(MemberSource source, DnsChangeLog dnsChanges, LongSupplier nanoTime, DoubleSupplier jitter) {
         this.jitter = jitter;
         this.source = source;
         this.dnsChanges = dnsChanges;
