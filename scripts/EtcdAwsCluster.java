@@ -183,6 +183,7 @@ class EtcdAwsCluster extends Tool {
         if (check.isRequested()) {
             return checkSetUp(new SetUpCheck(check, commands), what);
         }
+        store.ifPresent(found -> backups.checkPrefix(found, this::stopOnSignals));
         if (dryRun) {
             Log.of(name()).info("--dry-run does not test permissions; use --check for that");
         }

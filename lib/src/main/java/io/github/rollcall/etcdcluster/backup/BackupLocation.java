@@ -4,6 +4,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -74,20 +75,18 @@ record BackupLocation(String bucket, String prefix) {
         return new BackupLocation(parts[0], folder + "/");
     }
 
-    /** Refuses a prefix that is probably not what was meant, because a group that finds no backups founds an empty cluster. */
-    BackupLocation plausible(String source) {
+    /** Returns a phrase that explains why the prefix is probably not what was meant, or empty for an ordinary prefix. */
+    Optional<String> mistake() {
         String folder = prefix.isEmpty() ? "" : prefix.substring(0, prefix.length() - 1);
-        for (Mistake mistake : MISTAKES) {
-            if (mistake.pattern().matcher(folder).find()) {
-                // A query can contain a signature.
-                String shown = folder.replaceFirst("\\?.*", "?...");
-                throw invalid(
-                        source,
-                        "the prefix '" + shown + "' " + mistake.reason()
-                                + ". If your backups really are below this prefix, add --literal-prefix");
-            }
-        }
-        return this;
+        return MISTAKES.stream()
+                .filter(mistake -> mistake.pattern().matcher(folder).find())
+                .findFirst()
+                .map(mistake -> "the prefix '" + withoutQuery(folder) + "' " + mistake.reason());
+    }
+
+    /** Shortens a URL or a prefix for a message, because a query can contain a signature. */
+    static String withoutQuery(String text) {
+        return text.replaceFirst("\\?.*", "?...");
     }
 
     /** Returns the keys that the value of {@code --restore} can mean: a name below the prefix, a key, or a URL in this bucket. */

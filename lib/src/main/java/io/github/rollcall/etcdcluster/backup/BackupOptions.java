@@ -3,14 +3,20 @@ package io.github.rollcall.etcdcluster.backup;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +91,7 @@ public final class BackupOptions extends OptionGroup {
         check(configured.isPresent() || kmsKey == null, "--kms-key requires --backup-url");
         check(configured.isPresent() || !noSse, "--no-sse requires --backup-url");
         check(kmsKey == null || !noSse, "--kms-key and --no-sse cannot be used together");
-        return configured.map(text -> S3BackupStore.open(clients, location(text), encryption()));
+        return configured.map(text -> open(clients, text));
     }
 
     /**
@@ -101,10 +107,34 @@ public final class BackupOptions extends OptionGroup {
                                 + URL_VARIABLE + " is set"));
     }
 
-    private BackupLocation location(String text) {
+    /**
+     * Lists the store once if its prefix looks like a mistake. If the listing fails, this method only logs a warning, because a
+     * member must be able to restart without S3. The store then repeats the check when it is used.
+     *
+     * @param store the result of {@link #store}
+     * @param shutdown provides the shutdown that interrupts the listing; it is called only if a listing is needed
+     * @throws RollcallException with exit code 64 if such a prefix holds no backups
+     */
+    public void checkPrefix(BackupStore store, Supplier<Shutdown> shutdown) {
+        PrefixGuard guard = S3BackupStore.guardOf(store);
+        if (!guard.needsListing()) {
+            return;
+        }
+        try {
+            new Attempts(Duration.ZERO, shutdown.get()).once(store::list);
+        } catch (RollcallException e) {
+            if (e.exit() == ExitCode.USAGE) {
+                throw e;
+            }
+            guard.unlisted(e);
+        }
+    }
+
+    private BackupStore open(AwsClients clients, String text) {
         String source = url != null ? "--backup-url" : URL_VARIABLE;
         BackupLocation location = BackupLocation.parse(text, source);
-        return isLiteral ? location : location.plausible(source);
+        PrefixGuard guard = isLiteral ? PrefixGuard.none() : PrefixGuard.of(location, source);
+        return S3BackupStore.open(clients, location, encryption(), guard);
     }
 
     private Encryption encryption() {

@@ -51,15 +51,22 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
 
     private final S3Bucket bucket;
     private final BackupLocation location;
+    private final PrefixGuard guard;
 
-    private S3BackupStore(S3Bucket bucket, BackupLocation location) {
+    private S3BackupStore(S3Bucket bucket, BackupLocation location, PrefixGuard guard) {
         this.bucket = bucket;
         this.location = location;
+        this.guard = guard;
     }
 
     /** Returns the interface type, so that verifying a caller does not load this class or the S3 SDK. */
-    static BackupStore open(AwsClients clients, BackupLocation location, Encryption encryption) {
-        return new S3BackupStore(new S3Bucket(clients, location.bucket(), encryption), location);
+    static BackupStore open(AwsClients clients, BackupLocation location, Encryption encryption, PrefixGuard guard) {
+        return new S3BackupStore(new S3Bucket(clients, location.bucket(), encryption), location, guard);
+    }
+
+    /** Returns the guard of a store that {@link #open} has returned. */
+    static PrefixGuard guardOf(BackupStore store) {
+        return store instanceof S3BackupStore own ? own.guard : PrefixGuard.none();
     }
 
     @Override
@@ -84,7 +91,13 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
 
     @Override
     public Contents contents() {
-        return call("list the backups in " + url(), () -> {
+        Contents contents = listObjects();
+        guard.listed(contents.backups());
+        return contents;
+    }
+
+    private Contents listObjects() {
+        return call("list the backups in " + BackupLocation.withoutQuery(url()), () -> {
             List<Uploaded> backups = new ArrayList<>();
             List<String> records = new ArrayList<>();
             List<String> others = new ArrayList<>();
@@ -191,6 +204,10 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
 
     @Override
     public Backup upload(Snapshot snapshot, Provenance provenance) {
+        if (guard.needsListing()) {
+            // A backup below a mistyped prefix would make every later run accept that prefix.
+            contents();
+        }
         Map<String, String> metadata =
                 new HashMap<>(provenance.equals(Provenance.NONE) ? Map.of() : provenance.toMetadata());
         metadata.put(MARKER, FORMAT);

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
@@ -9,9 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
 
-/** Tests the backup options that are rejected before any server is contacted. */
+/** Tests the backup options that are rejected before etcd is contacted. */
 class BackupUsageTest {
+    private static final String NAME = "20260302T120000.000Z_abc_r7_v3.5.16_0123456789abcdef.db";
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -64,7 +69,8 @@ class BackupUsageTest {
             })
     void aPrefixThatLooksLikeAMistakeNamesTheVariable(String prefix) {
         Run run = InProcess.script("EtcdAwsCluster")
-                .env("ROLLCALL_BACKUP_URL", "s3://vault/" + prefix)
+                .aws(Moto.shared().url())
+                .env("ROLLCALL_BACKUP_URL", "s3://" + bucketWith() + "/" + prefix)
                 .args("--restore", "latest")
                 .run();
 
@@ -77,7 +83,7 @@ class BackupUsageTest {
     void anOrdinaryPrefixIsAccepted(String prefix) {
         BackupLocation location = BackupLocation.parse("s3://vault/" + prefix);
 
-        assertThat(location.plausible("--backup-url")).isEqualTo(location);
+        assertThat(location.mistake()).isEmpty();
     }
 
     @Test
@@ -88,6 +94,56 @@ class BackupUsageTest {
                 .run();
 
         assertThat(run.err()).contains("cannot list the backups in s3://no-such-vault/ring  # prod");
+    }
+
+    @Test
+    void anUnusualPrefixThatHoldsBackupsIsUsedWithAWarning() {
+        String key = "ring  # prod/" + NAME;
+        Run run = InProcess.script("EtcdAwsCluster")
+                .aws(Moto.shared().url())
+                .env("ROLLCALL_BACKUP_URL", "s3://" + bucketWith(key) + "/ring  # prod")
+                .args("--list-backups")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out()).contains(key);
+        assertThat(run.err()).containsOnlyOnce("ROLLCALL_BACKUP_URL looks like a mistake");
+    }
+
+    @Test
+    void otherObjectsDoNotMakeAnUnusualPrefixValid() {
+        String bucket = bucketWith("ring/" + NAME, "ring  # prod/notes.txt", "ring  # prod/nested/" + NAME);
+        Run run = InProcess.script("EtcdAwsCluster")
+                .aws(Moto.shared().url())
+                .args("--backup", "--backup-url", "s3://" + bucket + "/ring  # prod")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).contains("--backup-url is not valid", "no backups below this prefix", "--literal-prefix");
+    }
+
+    @Test
+    void aFailedListingNeitherAcceptsNorRefusesAnUnusualPrefix() {
+        try (AwsProxy proxy = AwsProxy.before(Moto.shared())) {
+            proxy.error(AwsProxy.ANY, AwsProxy.ALWAYS, 403, "AccessDenied", "Access Denied");
+            Run run = InProcess.script("EtcdAwsCluster")
+                    .aws(proxy.url())
+                    .args("--list-backups", "--backup-url", "s3://vault/ring?signature=secret")
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(77);
+            assertThat(run.err()).contains("not used until a listing shows").doesNotContain("secret");
+        }
+    }
+
+    private static String bucketWith(String... keys) {
+        String bucket = Moto.name("vault");
+        S3Client s3 = Moto.shared().client(S3Client.builder());
+        s3.createBucket(request -> request.bucket(bucket));
+        for (String key : keys) {
+            s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("data"));
+        }
+        return bucket;
     }
 
     @Test

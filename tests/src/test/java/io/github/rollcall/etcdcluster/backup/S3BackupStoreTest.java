@@ -70,6 +70,20 @@ class S3BackupStoreTest {
     }
 
     @Test
+    void anUnusualPrefixIsUsedOnlyIfItHoldsBackups() throws Exception {
+        BackupStore unusual = store(moto.url(), null, "etcd  # prod");
+
+        assertThatThrownBy(unusual::list).hasMessageContaining("--backup-url is not valid");
+        assertThatThrownBy(() -> upload(unusual, snapshotBytes(512))).hasMessageContaining("--backup-url is not valid");
+        assertThat(s3.listObjectsV2(request -> request.bucket(bucket)).contents())
+                .isEmpty();
+
+        put("etcd  # prod/" + NAME, new byte[3]);
+        Backup backup = upload(unusual, snapshotBytes(512));
+        assertThat(unusual.list()).hasSize(2).contains(backup);
+    }
+
+    @Test
     void theKmsKeyIsUsed() throws Exception {
         Backup backup = upload(store(moto.url(), "alias/etcd"), snapshotBytes(512));
 
@@ -219,11 +233,16 @@ class S3BackupStoreTest {
     }
 
     private BackupStore store(URI endpoint, String kmsKey) {
+        return store(endpoint, kmsKey, "etcd");
+    }
+
+    private BackupStore store(URI endpoint, String kmsKey, String prefix) {
         AwsClients.Settings settings = new AwsClients.Settings(Moto.REGION, endpoint, Duration.ofSeconds(60), 0);
         Map<String, String> environment = Map.of("AWS_EC2_METADATA_DISABLED", "true");
         AwsClients clients = new AwsClients(settings, new InstanceMetadataClient(environment), environment);
         Encryption encryption = kmsKey == null ? new Encryption.S3Managed() : new Encryption.Kms(kmsKey);
-        return S3BackupStore.open(clients, BackupLocation.parse("s3://" + bucket + "/etcd"), encryption);
+        BackupLocation location = BackupLocation.parse("s3://" + bucket + "/" + prefix);
+        return S3BackupStore.open(clients, location, encryption, PrefixGuard.of(location, "--backup-url"));
     }
 
     private Backup upload(BackupStore to, byte[] bytes) throws IOException {
