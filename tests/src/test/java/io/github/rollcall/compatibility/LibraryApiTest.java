@@ -12,6 +12,7 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
+import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -60,6 +61,7 @@ class LibraryApiTest {
                 "public interface Api {}",
                 "public interface Api { long size(); }",
                 "public interface Api { int size(); int more(); }",
+                "public interface Api { int size() throws Exception; }",
                 "interface Api { int size(); }"
             })
     void anIncompatibleChangeIsReported(String changed) throws IOException {
@@ -125,9 +127,12 @@ class LibraryApiTest {
                 .collect(Collectors.toSet());
         // The members of an interface are marked as public even if no script can name the interface.
         classes.removeIf(type -> !enclosing(type.getFullyQualifiedName()).allMatch(wasPublic::contains));
-        classes.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
+        // Without this filter, a change of a private member's generic type would count.
+        report.setAccessModifier(AccessModifier.PROTECTED);
+        new OutputFilter(report).filter(classes);
+        classes.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         return classes.isEmpty() ? "" : new StdoutOutputGenerator(report, classes).generate();
     }
 
