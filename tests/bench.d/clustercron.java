@@ -14,6 +14,8 @@
 //DEPS software.amazon.awssdk:route53
 //DEPS software.amazon.awssdk:s3
 //DEPS software.amazon.awssdk:url-connection-client
+//DEPS io.prometheus:prometheus-metrics-core
+//DEPS io.prometheus:prometheus-metrics-exposition-textformats
 //DEPS org.wiremock:wiremock:3.13.2
 //DEPS org.awaitility:awaitility:4.3.0
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
