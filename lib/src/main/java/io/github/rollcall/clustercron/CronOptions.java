@@ -338,6 +338,7 @@ public final class CronOptions extends OptionGroup {
      */
     void check() {
         checkOrder();
+        checkNoTestOptionInCommand();
         checkSlot();
         if (job != null) {
             JobNames.checked("--job", job);
@@ -355,6 +356,8 @@ public final class CronOptions extends OptionGroup {
         if (command().isEmpty()) {
             check(job == null || slot != null, "--job requires --slot or a command");
             check(!noOverlap, "--no-overlap requires a command");
+            // Every node would exit with 0, so a timer whose command is missing would succeed without running a job.
+            check(skipExitCode != 0, "--skip-exit-code 0 requires a command");
             check(retries == 0, "--retries requires a command");
             check(ping == null, "--ping requires a command");
             check(!keepOutput, "--keep-output requires a command");
@@ -371,6 +374,22 @@ public final class CronOptions extends OptionGroup {
             }
         }
         check(kind != Fleet.Kind.asg || !name.isBlank(), "NAME is empty: expected an Auto Scaling group, or self");
+    }
+
+    /**
+     * Refuses an option that promises to run nothing if it follows the command, because the job would run. With a load balancer
+     * it remains an argument of the command, because crontabs of 0.3.0 can contain a job such as {@code aide --check}.
+     */
+    private void checkNoTestOptionInCommand() {
+        if (kind != Fleet.Kind.asg || words.isEmpty() || words.get(0).equals("--")) {
+            return;
+        }
+        for (String option : List.of("--check", "--explain")) {
+            if (words.contains(option)) {
+                throw usage("'" + option + "' follows the command; put it before 'asg', or put '--' before the command"
+                        + " if it is the command's own option");
+            }
+        }
     }
 
     private void checkSlot() {

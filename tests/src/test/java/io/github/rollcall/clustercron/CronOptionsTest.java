@@ -8,6 +8,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What follows from the options of a job, and the mistakes that every node reports before it calls AWS. */
 class CronOptionsTest {
@@ -19,6 +20,10 @@ class CronOptionsTest {
                 "elb web --slot 1h true | '--slot' looks like an option; put all options before 'elb'",
                 "asg --job=secret web true | '--job' looks like an option; put all options before 'asg'",
                 "alb api -v true | '-v' looks like an option",
+                "asg self true --check | '--check' follows the command; put it before 'asg'",
+                "asg web true secret --check --json | '--check' follows the command",
+                "asg web true --explain | '--explain' follows the command",
+                "--skip-exit-code 0 --job a --slot 1h asg self | --skip-exit-code 0 requires a command",
                 "--slot 0mo elb web true | expected 1mo to 99mo",
                 "--slot 1mo --grace 28d elb web true | expected less than --slot, 1mo",
                 "--skip-exit-code 256 elb web | expected 0 to 255",
@@ -35,6 +40,16 @@ class CronOptionsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(64);
         assertThat(run.err()).contains(message).doesNotContain("secret").hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"asg self -- aide --check", "elb web aide --check", "alb api aide --check"})
+    void aCommandCanHaveItsOwnCheckOption(String line) {
+        CronOptions options = ThrottledFleetTest.options(("-- " + line).split(" "));
+
+        options.check();
+
+        assertThat(options.command()).containsExactly("aide", "--check");
     }
 
     @Test
