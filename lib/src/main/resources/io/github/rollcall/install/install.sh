@@ -1,4 +1,5 @@
 #!/bin/sh
+{ # The shell reads up to the closing brace before it runs anything, so an incomplete download is a syntax error.
 # Installs tools of Rollcall @VERSION@ from their bundles, on Debian, Ubuntu or Amazon Linux 2023. `./jbang publish` wrote this file.
 set -eu
 umask 022
@@ -58,12 +59,15 @@ install_tool() {
   if [ "$(cat "$home/.sha256" 2>/dev/null)" != "$digest" ]; then
     rm -rf "$staging"
     mkdir -p "$staging"
+    # A failed installation must not leave the disk full.
+    trap 'rm -rf "$staging"' EXIT
     retry "download the bundle of $1" download "$digest" "$staging/bundle"
-    tar -xzf "$staging/bundle" -C "$staging"
+    tar -xzf "$staging/bundle" -C "$staging" || fail 69 "cannot unpack $1 in /opt; see the messages above"
     "$staging/$1-$version/bin/$1" --version >/dev/null || fail 70 "$1 does not start on this system, so it was not installed"
     # After a power failure, the digest must not be on the disk without the files.
     sync -f "$staging"
     echo "$digest" >"$staging/$1-$version/.sha256"
+    trap - EXIT
     [ ! -e "$home" ] || mv "$home" "$staging/replaced"
     mv "$staging/$1-$version" "$home"
     ! has restorecon || restorecon -R "$home"
@@ -72,7 +76,12 @@ install_tool() {
   mkdir -p "${link%/*}"
   ln -sf "$home/bin/$1" "$link"
   for file in "$home"/lib/systemd/system/*; do
-    [ ! -f "$file" ] || place "$file" "/etc/systemd/system/${file##*/}"
+    unit=/etc/systemd/system/${file##*/}
+    if [ "$(readlink "$unit")" = /dev/null ]; then
+      say "${unit##*/} is masked, so it was not replaced"
+    elif [ -f "$file" ]; then
+      place "$file" "$unit"
+    fi
   done
   for file in "$home"/etc/needrestart/conf.d/*; do
     [ ! -f "$file" ] || place "$file" "/etc/needrestart/conf.d/${file##*/}"
@@ -142,21 +151,30 @@ install_package() {
   esac
 }
 
+# A unit cannot start without its settings, and `systemctl start --no-block` does not report that.
+require_settings() {
+  for file in $(systemctl show --value -p EnvironmentFiles "$1" | sed -n 's|^\(/etc/default/[^ ]*\) (ignore_errors=no)$|\1|p'); do
+    [ -e "$file" ] || fail 78 "cannot start $1: $file does not exist; write the unit's settings to that file"
+  done
+}
+
 # shellcheck disable=SC2086 # Each list has several names.
 start_units() {
-  systemctl enable "$@"
+  for unit; do require_settings "$unit"; done
+  systemctl enable "$@" || fail 78 "cannot enable $*; see the messages above"
   # If a package's etcd is running, systemd now treats it as etcd-in-group, and only a restart replaces it.
   running=
   for unit; do
     case $(systemctl is-active "$unit") in active | activating) running="$running $unit" ;; esac
   done
   # Nothing waits for the units, because some become ready only when other instances have started.
-  [ -z "$running" ] || systemctl restart --no-block $running
-  systemctl start --no-block "$@"
+  [ -z "$running" ] || systemctl restart --no-block $running || fail 78 "cannot restart$running; see the messages above"
+  systemctl start --no-block "$@" || fail 78 "cannot start $*; see the messages above"
 }
 
+# apt-get would remove a package whose name is followed by a hyphen.
 require_name() {
-  case $2 in '' | -* | *[!A-Za-z0-9@._:+-]*) fail 64 "'$2' is not a valid name for $1" ;; esac
+  case $2 in '' | -* | *- | *[!A-Za-z0-9@._:+-]*) fail 64 "'$2' is not a valid name for $1" ;; esac
 }
 
 tools='' packages='' units=''
@@ -194,3 +212,4 @@ fi
 for package in $packages; do install_package "$package"; done
 # shellcheck disable=SC2086 # The list has several names.
 [ -z "$units" ] || start_units $units
+}

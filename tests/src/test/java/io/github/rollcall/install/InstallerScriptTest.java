@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what the guests cannot show. Amazon Linux is not available to the tests, so its commands are replaced by scripts that
@@ -101,6 +102,7 @@ class InstallerScriptTest {
     @CsvSource({
         "--package nginx --pakage x, 64, unknown option '--pakage'",
         "--package, 64, is not a valid name for --package",
+        "--package nginx-, 64, is not a valid name for --package",
         "--start --package, 64, is not a valid name for --start",
         "--url example.com, 64, --url needs an http or https URL",
         "../x, 64, is not a valid name for a tool",
@@ -109,6 +111,39 @@ class InstallerScriptTest {
     void badInputIsRefusedBeforeAnyChange(String arguments, int exit, String message) {
         assertThat(run(installer(arguments), exit).err()).contains(message);
         assertThat(folder.resolve("log")).doesNotExist();
+    }
+
+    @Test
+    void anIncompleteScriptFailsBeforeAnyChange() throws IOException {
+        Path script = folder.resolve("install.sh");
+        List<String> lines = Files.readAllLines(script);
+        for (int kept : List.of(2, 10, lines.size() - 3, lines.size() - 1)) {
+            Files.write(script, lines.subList(0, kept));
+
+            Run run = installer("--package nginx --start nginx").start(folder, "");
+
+            assertThat(run.exit()).as("the first %d lines", kept).isNotZero();
+            assertThat(folder.resolve("log")).doesNotExist();
+        }
+    }
+
+    @Test
+    void aUnitIsStartedOnlyIfItsRequiredSettingsExist() throws IOException {
+        record("systemctl", "[ $1 != show ] || echo '/etc/default/rollcall-missing (ignore_errors=no)'");
+        assertThat(run(installer("--start web"), 78).err()).contains("/etc/default/rollcall-missing does not exist");
+        assertThat(folder.resolve("log")).content().doesNotContain("enable", "start");
+
+        record("systemctl", "[ $1 != show ] || echo '/etc/default/rollcall-missing (ignore_errors=yes)'");
+        run(installer("--start web"), 0);
+        assertThat(folder.resolve("log")).content().contains("systemctl start --no-block web");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"enable", "restart", "start"})
+    void aUnitThatSystemdRefusesIsReported(String verb) throws IOException {
+        record("systemctl", "case $1 in is-active) echo active ;; " + verb + ") exit 5 ;; esac");
+
+        assertThat(run(installer("--start web"), 78).err()).contains("error: cannot " + verb + " web");
     }
 
     @Test

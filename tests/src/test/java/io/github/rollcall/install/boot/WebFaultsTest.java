@@ -3,6 +3,8 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.tests.Packed;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,19 +35,53 @@ class WebFaultsTest extends WebScene {
     }
 
     @Test
-    void aLibraryUpdateRestartsNeitherTheToolNorNginx() throws Exception {
+    void aLibraryUpdateRestartsNginxUnlessTheOperatorExcludesIt() throws Exception {
         bootTheRecipe();
         guest.sh("sh /run/rollcall.sh --package needrestart; " + UPDATE_LIBRARY);
-        String processes = mainPid(UNIT) + " " + mainPid("nginx");
+        String tool = mainPid(UNIT);
+        String nginx = mainPid("nginx");
+        guest.sh(Files.readAllLines(ToolRunner.root().resolve("docs/install.md")).stream()
+                .filter(line -> line.startsWith("echo '$nrconf"))
+                .findFirst()
+                .orElseThrow());
 
         String report = guest.sh("needrestart -r a -l 2>&1");
 
         assertThat(report).containsPattern("(?s)deferred.*elb-presence@nginx").containsPattern("(?s)deferred.* nginx");
-        assertThat(mainPid(UNIT) + " " + mainPid("nginx")).isEqualTo(processes);
+        assertThat(mainPid(UNIT)).isEqualTo(tool);
+        assertThat(mainPid("nginx")).isEqualTo(nginx);
         assertThat(deregistrations()).isZero();
 
-        guest.sh("rm " + EXCLUSION + "; needrestart -r a -l");
-        guest.eventually("the update takes the instance out without the exclusion", () -> deregistrations() > 0);
+        report = guest.sh("rm /etc/needrestart/conf.d/nginx.conf; needrestart -r a -l 2>&1");
+
+        assertThat(report).containsPattern("(?s)deferred.*elb-presence@nginx");
+        assertThat(mainPid("nginx")).as(report).isNotEqualTo(nginx);
+        awaitRestartOfTheTool(tool);
+        assertThat(deregistrations()).isOne();
+    }
+
+    @Test
+    void theInstallerCleansUpAFullDiskAndKeepsAMask() throws Exception {
+        publish("elb-presence");
+        long roomForTheArchiveOnly = Files.size(Packed.bundle("elb-presence", ".tar.gz")) + 1_000_000;
+        guest.boot()
+                .sh("curl -fsSO " + url + "/install.sh; mount -t tmpfs -o size=" + roomForTheArchiveOnly
+                        + " none /opt");
+
+        Run full = guest.run("sh install.sh elb-presence");
+
+        assertThat(full.exit()).as("%s", full).isEqualTo(69);
+        assertThat(guest.sh("ls -A /opt")).isEmpty();
+
+        guest.sh("umount /opt; systemctl mask server-with-presence; sh install.sh elb-presence");
+
+        assertThat(guest.run("systemctl is-enabled server-with-presence").out()).isEqualTo("masked\n");
+
+        Run withoutSettings = guest.run(
+                "systemctl unmask server-with-presence; sh install.sh elb-presence --start server-with-presence");
+
+        assertThat(withoutSettings.exit()).as("%s", withoutSettings).isEqualTo(78);
+        assertThat(withoutSettings.err()).contains("/etc/default/server-with-presence does not exist");
     }
 
     @Test
