@@ -47,6 +47,12 @@ final class BalancerWatch {
     /** The value is empty unless the health may not be read. */
     private Optional<Duration> drainTime = Optional.empty();
 
+    /**
+     * The age of the wait from which the deregistration delay counts if the health may not be read. It is set when a drain is
+     * first seen or a read is first denied, and is cleared while a member is seen registered.
+     */
+    private Optional<Duration> delayStart = Optional.empty();
+
     BalancerWatch(
             Goal goal,
             List<MemberKey> keys,
@@ -101,6 +107,11 @@ final class BalancerWatch {
         }
         List<MemberHealth> all = read.get();
         all.forEach(health -> note(health, age));
+        if (all.stream().anyMatch(MemberHealth::mayBeRegistered)) {
+            delayStart = Optional.empty();
+        } else if (all.stream().anyMatch(health -> health.state() == MemberHealth.State.DRAINING)) {
+            startDelay();
+        }
         Optional<MemberHealth> pending =
                 all.stream().filter(health -> !goal.isMetBy(health.state())).findFirst();
         if (pending.isPresent()) {
@@ -160,6 +171,7 @@ final class BalancerWatch {
 
     /** Falls back to the deregistration delay. If that cannot be read either, the state stays unknown. */
     private Finding withoutHealth(RollcallException denial) {
+        Duration since = startDelay();
         try {
             drainTime = drainTime.or(reader::drainTime);
         } catch (RollcallException e) {
@@ -172,10 +184,16 @@ final class BalancerWatch {
         Duration needed = drainTime.get().plus(MemberWait.LISTING_DELAY);
         warnOnce("the IAM policy does not allow reading the member's health; waiting " + Durations.format(needed)
                 + " for the deregistration delay instead");
-        Duration remaining = needed.minus(age());
+        Duration remaining = needed.minus(age().minus(since));
         return remaining.compareTo(Duration.ZERO) > 0
                 ? new Finding.NotBefore("the health may not be read", remaining)
                 : new Finding.Presumed("the deregistration delay has passed, but the health may not be read");
+    }
+
+    /** Starts the deregistration delay unless it is already running, and returns its start. */
+    private Duration startDelay() {
+        delayStart = delayStart.or(() -> Optional.of(age()));
+        return delayStart.get();
     }
 
     private Duration age() {

@@ -132,6 +132,26 @@ class MemberWaitTest {
     }
 
     @Test
+    void aShortDenialDoesNotEndTheWaitForARegisteredMember() {
+        api.with("i-1");
+        time.after(seconds(100), () -> aws.fail(HEALTH, "AccessDenied", seconds(30)));
+        time.after(seconds(200), () -> api.deregister(ONE));
+
+        assertThat(until(Goal.DRAINED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(api.state(ONE)).isEqualTo(Balancer.State.ABSENT);
+    }
+
+    @Test
+    void theFallbackDoesNotCountTheTimeBeforeALateDeregistration() {
+        api.with("i-1").deregistrationDelay(seconds(120));
+        time.after(seconds(200), () -> api.deregister(ONE));
+        time.after(seconds(260), () -> aws.deny(HEALTH));
+
+        assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.Presumed.class);
+        assertThat(time.elapsed()).isBetween(seconds(330), seconds(360));
+    }
+
+    @Test
     void anUnusedTargetIsNotInService() {
         api.with("i-1").inDisabledZone("i-1");
         time.after(seconds(100), () -> api.passHealthChecks("i-1"));
