@@ -173,6 +173,17 @@ class AwsFilesTest extends AwsScene {
     }
 
     @Test
+    void aMalformedBotoFileWithoutKeysOrRegionIsIgnored() throws IOException {
+        Path boto = write(".boto", "[Credentials]|# aws_access_key_id = AKIAOLD|---|[Boto]|debug = 0");
+
+        Run run = probe("--boto").run();
+
+        assertThat(run.err()).contains("warning: " + boto + " is not a valid ini file: line 3");
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(callers()).containsExactly(ELB + " " + INSTANCE_KEY);
+    }
+
+    @Test
     void aMalformedBotoFileFailsOnlyIfItIsNeeded() throws IOException {
         Path boto = write(".boto", keys("AKIABOTO"));
 

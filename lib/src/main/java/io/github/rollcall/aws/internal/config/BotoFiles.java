@@ -5,6 +5,7 @@ import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Setting;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TextFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -34,14 +35,23 @@ public final class BotoFiles {
     private static final Pattern AWS_ENDPOINT =
             Pattern.compile("elasticloadbalancing\\.([a-z0-9-]{1,63})\\.amazonaws\\.com(?:\\.cn)?");
 
+    private static final Pattern KEY_OR_REGION = Pattern.compile("(?i)access_key|elb_region");
+
+    /**
+     * A file that cannot be parsed.
+     *
+     * @param mayConfigure false if the file certainly has neither a key nor a region
+     */
+    private record Problem(String message, boolean mayConfigure) {}
+
     private final List<Path> paths;
 
     /** The files, with the one of the highest priority first. */
     private final List<IniFile> files;
 
-    private final List<String> problems;
+    private final List<Problem> problems;
 
-    private BotoFiles(List<Path> paths, List<IniFile> files, List<String> problems) {
+    private BotoFiles(List<Path> paths, List<IniFile> files, List<Problem> problems) {
         this.paths = paths;
         this.files = files;
         this.problems = problems;
@@ -57,13 +67,15 @@ public final class BotoFiles {
                 .orElse(Stream.of("/etc/boto.cfg", "~/.boto"));
         BotoFiles boto =
                 read(names.map(name -> environment.path("a boto file", name)).toList());
-        boto.problems.forEach(Log.of("boto")::warn);
+        for (Problem problem : boto.problems) {
+            Log.of("boto").warn(problem.message());
+        }
         return boto;
     }
 
     private static BotoFiles read(List<Path> paths) {
         List<IniFile> files = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (Path path : paths) {
             try {
                 if (Files.isRegularFile(path)) {
@@ -73,10 +85,23 @@ public final class BotoFiles {
                 // As in boto, a file that only another user may read does not apply to this user.
                 Log.of("boto").warn("ignoring " + path + ": " + RollcallException.reason(e));
             } catch (RollcallException e) {
-                problems.add(String.valueOf(e.getMessage()));
+                problems.add(new Problem(String.valueOf(e.getMessage()), mayConfigure(path)));
             }
         }
         return new BotoFiles(paths, files, problems);
+    }
+
+    /** Returns false only if no line of the file, other than a comment, mentions a key or a region. */
+    private static boolean mayConfigure(Path malformed) {
+        try {
+            return TextFiles.read(malformed)
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> !line.startsWith("#") && !line.startsWith(";"))
+                    .anyMatch(line -> KEY_OR_REGION.matcher(line).find());
+        } catch (IOException | RollcallException unknown) {
+            return true;
+        }
     }
 
     /** Reads the same files again, to find rotated keys. */
@@ -160,8 +185,10 @@ public final class BotoFiles {
     }
 
     private void requireWellFormed() {
-        if (!problems.isEmpty()) {
-            throw new RollcallException(ExitCode.CONFIG, problems.get(0));
+        for (Problem problem : problems) {
+            if (problem.mayConfigure()) {
+                throw new RollcallException(ExitCode.CONFIG, problem.message());
+            }
         }
     }
 }
