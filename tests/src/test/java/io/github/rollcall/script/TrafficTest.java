@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Takes members out and puts them back through the entry point, on an AWS that lags, throttles and refuses. */
 @Tag(Tier.SLOW)
@@ -107,6 +111,28 @@ class TrafficTest {
 
         assertThatThrownBy(() -> rc.putBack(members, SECOND)).hasMessageContaining("is not in service in time");
         assertThat(rc.unhealthy("tg/api")).extracting(Registration::id).containsExactly(ID);
+    }
+
+    @Test
+    void aScriptReportsTheMemberThatItLeavesOut(@TempDir Path folder) throws IOException {
+        api.deregistrationDelay(Duration.ofHours(1)).deregister(new Member(ID, 8080));
+        Path script = Files.writeString(
+                folder.resolve("back.jsh"),
+                """
+                rc = Rollcall.open(Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test"), args);
+                rc.putBack(rc.members("tg/api"), Duration.ofMinutes(5));
+                """);
+
+        InProcess.Run run = InProcess.script("Shell")
+                .args(
+                        script.toString(),
+                        "--region=" + StrictAws.REGION,
+                        "--endpoint-url=" + aws.url(),
+                        "--aws-timeout=60s")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).contains("tg/api: warning: stays out, because it was already draining member=" + ID);
     }
 
     @Test

@@ -110,6 +110,11 @@ public final class Traffic {
     }
 
     private List<Changed> register(List<Registration> members) {
+        for (Registration member : members) {
+            if (member.state() == State.DRAINING) {
+                Log.of(member.balancer()).warn("stays out, because it was already draining", "member", member.member());
+            }
+        }
         return change(
                 members.stream().filter(one -> one.state() != State.DRAINING).toList(),
                 "registered",
