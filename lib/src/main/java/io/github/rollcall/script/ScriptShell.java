@@ -28,6 +28,11 @@ public final class ScriptShell {
     public static int run(List<String> words) throws Exception {
         if (!words.isEmpty()) {
             Path file = Path.of(words.get(0));
+            if (words.get(0).endsWith(".java")) {
+                // JShell would declare the class, and exit with 0 without calling its main method.
+                throw new RollcallException(
+                        ExitCode.USAGE, file + " is not a JShell script; run it with jbang, without the word shell");
+            }
             return ScriptRun.run(words.get(0), read(file), words.subList(1, words.size()));
         }
         return isInputATerminal()

@@ -35,6 +35,7 @@ class ScriptErrorsTest {
             Missing value = null;                                | 65 | task.jsh:2:
             void outer() { inner(); } outer()                    | 65 | outer refers to something that is not declared
             if (true) {                                          | 65 | task.jsh:2: the script ends in the middle
+            /exit 256;                                           | 70 | task.jsh:2: the exit code is 256
             /open other.jsh                                      | 65 | only /exit is supported
             """)
     void anErrorEndsTheScript(String line, int exit, String message) throws IOException {
@@ -65,6 +66,43 @@ class ScriptErrorsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(2);
         assertThat(run.out()).isEqualTo(hostile + "|--help");
+    }
+
+    @Test
+    void aLineThatCannotStartAStatementContinuesThePreviousOne() throws IOException {
+        InProcess.Run run = run(
+                """
+                int spare = 5
+                    - 2;
+                var name = " web "
+                    // A comment.
+
+                    .strip();
+                if (spare == 5) {
+                    System.out.print("wrong");
+                }
+                else {
+                    System.out.print(name);
+                }
+                int elsewhere = 0
+                ++spare
+                elsewhere = spare
+                /exit elsewhere // A comment.
+                """);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(4);
+        assertThat(run.out()).isEqualTo("web");
+    }
+
+    @Test
+    void aJavaFileIsRefusedBecauseItsMainMethodWouldNotRun() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("Task.java"), "class Task { public static void main(String[] args) {} }");
+
+        InProcess.Run run = InProcess.script("Shell").args(file.toString()).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).contains("Task.java is not a JShell script");
     }
 
     @Test

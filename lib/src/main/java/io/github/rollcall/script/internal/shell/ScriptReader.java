@@ -4,14 +4,19 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import jdk.jshell.SourceCodeAnalysis;
 import jdk.jshell.SourceCodeAnalysis.Completeness;
 import jdk.jshell.SourceCodeAnalysis.CompletionInfo;
 import org.jspecify.annotations.NullMarked;
 
-/** Splits a script into snippets as JShell does: a snippet ends at the first line at which it is complete. */
+/** Splits a script into snippets. A snippet ends at the first line at which it is complete, unless the next line continues it. */
 @NullMarked
 final class ScriptReader {
+    /** A line that starts like this belongs to the statement before it. JShell would run that statement without the line. */
+    private static final Pattern CONTINUATION =
+            Pattern.compile("(else|catch|finally)\\b|[.?:&|*%]|/\\s|\\+(?!\\+)|-(?!-)");
+
     sealed interface Part {
         /** Returns the file and the first line of the part, for messages. */
         String place();
@@ -43,12 +48,26 @@ final class ScriptReader {
                     continue;
                 }
             }
-            pending = takeComplete(pending + line + "\n", place, analysis, parts);
+            pending += line + "\n";
+            if (!isContinued(lines, index)) {
+                pending = takeComplete(pending, place, analysis, parts);
+            }
         }
         if (!pending.isEmpty()) {
             throw new RollcallException(ExitCode.DATA, place + ": the script ends in the middle of a statement");
         }
         return parts;
+    }
+
+    /** Returns true if the next line that is neither empty nor a line comment continues the line with this index. */
+    private static boolean isContinued(List<String> lines, int index) {
+        for (String line : lines.subList(index + 1, lines.size())) {
+            String text = line.strip();
+            if (!text.isEmpty() && !text.startsWith("//")) {
+                return CONTINUATION.matcher(text).lookingAt();
+            }
+        }
+        return false;
     }
 
     /** Adds the complete snippets at the start of the text, and returns the rest. */

@@ -43,11 +43,23 @@ public final class ScriptRun implements AutoCloseable {
                 if (part instanceof ScriptReader.Code code) {
                     run.evaluate(code.place(), code.source());
                 } else if (part instanceof ScriptReader.Exit exit) {
-                    return Integer.parseInt(run.evaluate(exit.place(), "int $exit = " + exit.code() + ";"));
+                    return run.exitCode(exit);
                 }
             }
             return ExitCode.OK;
         }
+    }
+
+    /** The operating system keeps only the lowest eight bits of a code, so 256 would be reported as success. */
+    private int exitCode(ScriptReader.Exit exit) {
+        // The semicolon has a line of its own, because the expression may end in a comment.
+        String declaration = "int $exit = " + exit.code().replaceFirst(";$", "") + "\n;";
+        int code = Integer.parseInt(evaluate(exit.place(), declaration));
+        if (code < 0 || code > 255) {
+            throw new RollcallException(
+                    ExitCode.SOFTWARE, exit.place() + ": the exit code is " + code + ": expected 0 to 255");
+        }
+        return code;
     }
 
     /** Returns the text of the snippet's value, which is empty for a statement. */
