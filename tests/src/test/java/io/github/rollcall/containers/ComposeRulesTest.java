@@ -52,17 +52,48 @@ class ComposeRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"172.17.0.1", "172.18.0.1", "169.254.1.1", "127.0.0.2"})
-    void anAddressInsideTheHostIsGivenToNoOtherHost(String address) {
+    void anAddressInsideTheHostIsGivenToNoLoadBalancer(String address) {
         String targets = API + " " + API + "/ip elb/us-east-1/web/multiple route53/us-east-1/Z1/a.example.com/multiple";
         Publication publication =
                 boundTo(address).label("rollcall.80.announce", targets).with(BOTH);
 
         assertThat(publication.announcements()).isEmpty();
-        assertThat(publication.dns().keys()).isEmpty();
-        assertThat(publication.problems())
-                .hasSizeGreaterThan(3)
-                .allMatch(problem -> problem.contains("only on " + address));
+        assertThat(publication.problems()).hasSize(4).allMatch(problem -> problem.contains("only on " + address));
         assertThat(publication.ports()).hasToString("{80=" + address + ":8080}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"172.17.0.1", "172.18.0.1", "169.254.1.1"})
+    void anAddressThatLocalContainersReachKeepsItsRecord(String address) {
+        Publication publication =
+                boundTo(address).label("rollcall.service", "db").with(BOTH);
+
+        assertThat(publication.dns().names()).containsExactly("db.x");
+        assertThat(publication.dns().keys().values()).containsExactly(dnsRecord(address, 8080));
+        assertThat(publication.problems()).isEmpty();
+        assertThat(publication.warnings()).singleElement().asString().contains(address, "other hosts cannot reach");
+    }
+
+    @Test
+    void aLoopbackAddressGetsNoRecord() {
+        Publication publication = boundTo("127.0.0.2").with(BOTH);
+
+        assertThat(publication.dns().keys()).isEmpty();
+        assertThat(publication.problems()).isEmpty();
+        assertThat(publication.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"172.17.0.1, 172.17.0.1, 8080", "10.0.1.9, 10.0.1.9, 8080", "::, 192.168.0.7, 9090"})
+    void aRecordKeepsTheListedBindingUnlessItHasTheWrongIpVersion(String listed, String address, int port) {
+        Host host = new Host(Optional.of("i-1"), Optional.of("192.168.0.7"), Set.of("192.168.0.7"));
+        Publication publication = boundTo(listed).port(80, "192.168.0.7", 9090).on(host, BOTH);
+
+        assertThat(publication.dns().keys().values()).containsExactly(dnsRecord(address, port));
+    }
+
+    private static String dnsRecord(String address, int port) {
+        return "{\"host\":\"" + address + "\",\"port\":" + port + ",\"ttl\":10}";
     }
 
     @Test
@@ -82,7 +113,7 @@ class ComposeRulesTest {
     }
 
     @Test
-    void aReachableBindingIsPreferredForOtherHosts() {
+    void aReachableBindingIsPreferredForLoadBalancers() {
         Host host = new Host(Optional.of("i-1"), Optional.of("192.168.0.7"), Set.of("192.168.0.7"));
         Publication publication = boundTo("172.17.0.1")
                 .port(80, "192.168.0.7", 9090)
@@ -95,10 +126,13 @@ class ComposeRulesTest {
     }
 
     @Test
-    void aBridgeAddressGetsARecordIfItIsTheHostsAddress() {
+    void aBridgeAddressGetsNoWarningIfItIsTheHostsAddress() {
         Host host = new Host(Optional.empty(), Optional.of("172.17.0.1"), Set.of());
 
-        assertThat(boundTo("172.17.0.1").on(host, "--dns", "x").dns().keys()).hasSize(1);
+        Publication publication = boundTo("172.17.0.1").on(host, "--dns", "x");
+
+        assertThat(publication.dns().keys()).hasSize(1);
+        assertThat(publication.warnings()).isEmpty();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.github.rollcall.containers.internal.rules;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerDetails;
 import io.github.rollcall.containers.internal.docker.ContainerPort;
 import io.github.rollcall.containers.internal.docker.LabelNames;
@@ -117,28 +116,20 @@ public final class DnsRecords {
         Builder builder = new Builder(container, new ServiceNames(container, details, labels), findings);
         Map<ContainerPort, Endpoint> ports = endpoints.forDns();
         ports.forEach((port, endpoint) -> {
-            if (builder.names.isIgnored(Optional.of(port))) {
+            // A port on a loopback address is private on purpose. It is reported only if a label asks for a record.
+            if (builder.names.isIgnored(Optional.of(port))
+                    || endpoints.whyNoRecord(port, endpoint).isPresent()) {
                 return;
             }
-            Optional<String> unreachable = endpoints.whyUnreachable(port, endpoint);
-            if (unreachable.isEmpty()) {
-                endpoints.ipVersionWarning(port, endpoint).ifPresent(findings::warning);
-                builder.add(Optional.of(port), endpoint.addresses(host), endpoint.port());
-            } else if (!isOnLoopback(endpoint)) {
-                // A port on a loopback address is private on purpose. It is reported only if a label asks for a record.
-                findings.problem("no DNS record: " + unreachable.get());
-            }
+            endpoints.localRecordWarning(port, endpoint).ifPresent(findings::warning);
+            endpoints.ipVersionWarning(port, endpoint).ifPresent(findings::warning);
+            builder.add(Optional.of(port), endpoint.addresses(host), endpoint.port());
         });
         if (ports.isEmpty() && !builder.names.isIgnored(Optional.empty())) {
             endpoints.network().ifPresent(network -> builder.add(Optional.empty(), network.addresses(), 0));
         }
         builder.names.reportUnused(endpoints, findings);
         return builder.result;
-    }
-
-    private static boolean isOnLoopback(Endpoint endpoint) {
-        return endpoint instanceof Endpoint.OnHost onHost
-                && Bindings.isLoopback(onHost.binding().host());
     }
 
     /** Converts a name to a DNS label. The result is empty if the name has no ASCII letter or digit. */

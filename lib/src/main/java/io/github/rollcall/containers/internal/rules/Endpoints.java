@@ -1,6 +1,7 @@
 package io.github.rollcall.containers.internal.rules;
 
 import io.github.rollcall.containers.PublishedPorts.Address;
+import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerPort;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
@@ -88,9 +89,12 @@ record Endpoints(
         return network.map(Attachment::exposed).orElse(published);
     }
 
-    /** Returns the endpoints for DNS records. The selected network takes precedence over published ports. */
+    /** Returns the endpoints for DNS records. They are those of the keys, unless a binding has the wrong IP version. */
     Map<ContainerPort, Endpoint> forDns() {
-        return network.map(Attachment::exposed).orElse(remote);
+        Map<ContainerPort, Endpoint> endpoints = new HashMap<>(forKeys());
+        endpoints.replaceAll((port, endpoint) ->
+                ipVersionWarning(port, endpoint).isPresent() ? remote.getOrDefault(port, endpoint) : endpoint);
+        return endpoints;
     }
 
     /** Returns the endpoints for load balancers. Published ports take precedence, because a load balancer can reach the host. */
@@ -103,6 +107,23 @@ record Endpoints(
         return endpoint instanceof Endpoint.OnHost onHost && reachability.isLocalOnly(onHost.binding())
                 ? Optional.of("port " + port + " is published only on "
                         + onHost.binding().host() + ", which other hosts cannot reach; publish it on all addresses")
+                : Optional.empty();
+    }
+
+    /** Returns the reason why a port gets no DNS record. A loopback address would send each client to itself. */
+    Optional<String> whyNoRecord(ContainerPort port, Endpoint endpoint) {
+        return endpoint instanceof Endpoint.OnHost onHost
+                        && Bindings.isLoopback(onHost.binding().host())
+                ? whyUnreachable(port, endpoint)
+                : Optional.empty();
+    }
+
+    /** Returns a warning if only clients on this host can use the DNS record of a port. */
+    Optional<String> localRecordWarning(ContainerPort port, Endpoint endpoint) {
+        return endpoint instanceof Endpoint.OnHost onHost && reachability.isLocalOnly(onHost.binding())
+                ? Optional.of("the DNS record of port " + port + " has the address "
+                        + onHost.binding().host()
+                        + ", which other hosts cannot reach; if they need it, publish the port on all addresses")
                 : Optional.empty();
     }
 

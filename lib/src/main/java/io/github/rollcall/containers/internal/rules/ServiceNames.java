@@ -84,13 +84,13 @@ final class ServiceNames {
             Endpoint endpoint = ports.get(named.get());
             return endpoint == null
                     ? Optional.of(endpoints.whyMissing(named.get(), ports))
-                    : endpoints.whyUnreachable(named.get(), endpoint);
+                    : endpoints.whyNoRecord(named.get(), endpoint);
         }
         if (ports.isEmpty()) {
             return endpoints.network().isPresent() ? Optional.empty() : Optional.of(endpoints.whyNone());
         }
         List<String> unreachable = ports.entrySet().stream()
-                .flatMap(port -> endpoints.whyUnreachable(port.getKey(), port.getValue()).stream())
+                .flatMap(port -> endpoints.whyNoRecord(port.getKey(), port.getValue()).stream())
                 .sorted()
                 .toList();
         return unreachable.size() == ports.size() ? Optional.of(unreachable.get(0)) : Optional.empty();
