@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,11 +59,14 @@ final class CertificateChecks {
             });
         }
         for (URI endpoint : secure) {
-            list.add("etcd certificate of " + endpoint.getAuthority(), () -> server(options, endpoint, timeout, now));
+            list.add("etcd certificate of " + endpoint.getAuthority(), () -> {
+                Finding finding = server(options, endpoint, timeout, now);
+                return endpoints.size() > 1 ? finding.orWarning("the tool needs another endpoint") : finding;
+            });
         }
     }
 
-    /** The rows for the endpoints and the quorum report a failed connection, so this row only reads the expiry date. */
+    /** The rows for the endpoints and the quorum report a failed connection, so this row only tests the validity period. */
     private static Finding server(EtcdOptions options, URI endpoint, Duration timeout, Instant now) {
         SSLContext context = PemFiles.sslContext(options.trust(), options.certificate(), options.key());
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket()) {
@@ -71,8 +76,26 @@ final class CertificateChecks {
             return validity(
                     "the certificate", (X509Certificate) socket.getSession().getPeerCertificates()[0], now);
         } catch (IOException e) {
-            return Finding.notChecked("no TLS connection: " + RollcallException.reason(e));
+            return failedHandshake(e);
         }
+    }
+
+    private static Finding failedHandshake(IOException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException) {
+                return Finding.failed(
+                        ExitCode.UNAVAILABLE,
+                        "the certificate or its CA certificate has expired (" + cause.getMessage() + ")",
+                        "renew the certificate");
+            }
+            if (cause instanceof CertificateNotYetValidException) {
+                return Finding.failed(
+                        ExitCode.UNAVAILABLE,
+                        "the certificate or its CA certificate is not valid yet (" + cause.getMessage() + ")",
+                        "check this host's clock");
+            }
+        }
+        return Finding.notChecked("no TLS connection: " + RollcallException.reason(failure));
     }
 
     static Finding validity(String name, X509Certificate certificate, Instant now) {

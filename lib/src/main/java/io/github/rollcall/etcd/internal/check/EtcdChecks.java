@@ -14,8 +14,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks that etcd is reachable, has a quorum, and grants the access that a tool needs. */
@@ -24,6 +29,9 @@ public final class EtcdChecks {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PROBE_TTL = Duration.ofSeconds(60);
     private static final String PROBE = ".rollcall-check-";
+
+    /** The finding for one endpoint, and its cluster's ID in hexadecimal if it reported one. */
+    private record Member(URI endpoint, Finding finding, Optional<String> cluster) {}
 
     private EtcdChecks() {}
 
@@ -36,9 +44,14 @@ public final class EtcdChecks {
     public static Fact<EtcdConnection> cluster(Checklist list, EtcdOptions options, List<URI> endpoints) {
         CertificateChecks.add(list, options, endpoints, TIMEOUT, Instant.now());
         if (endpoints.size() > 1) {
+            Fact<List<Member>> members = Fact.of(List.of());
             for (URI endpoint : endpoints) {
-                list.add("etcd " + endpoint, () -> member(options, endpoint));
+                members = members.and(
+                        list.find("etcd " + endpoint, () -> member(options, endpoint), Member::finding),
+                        (earlier, next) ->
+                                Stream.concat(earlier.stream(), Stream.of(next)).toList());
             }
+            list.add("etcd cluster ID", members, EtcdChecks::oneCluster);
         }
         return list.find("etcd quorum", () -> list.closeAtEnd(options.connect(endpoints, TIMEOUT)), EtcdChecks::quorum);
     }
@@ -118,18 +131,40 @@ public final class EtcdChecks {
                 : Finding.failed(e);
     }
 
-    private static Finding member(EtcdOptions options, URI endpoint) {
+    private static Member member(EtcdOptions options, URI endpoint) {
         try (EtcdConnection member = options.connectToMember(endpoint, TIMEOUT)) {
             EtcdStatus status = member.cluster().status();
-            return status.leader() == 0
+            Finding finding = status.leader() == 0
                     ? Finding.warning("this member has no leader", "check the peer ports between the members")
                     : Finding.ok("etcd " + status.version() + " responds and has a leader");
+            return new Member(endpoint, finding, Optional.of(Long.toHexString(status.clusterId())));
         } catch (RollcallException e) {
             // Some versions of etcd report their status only to the root user.
-            return e.exit() == ExitCode.REFUSED
+            Finding finding = e.exit() == ExitCode.REFUSED
                     ? Finding.notChecked(e.problem())
                     : Finding.failed(e).orWarning("the tool uses the other endpoints");
+            return new Member(endpoint, finding, Optional.empty());
         }
+    }
+
+    /** A tool may use any endpoint, so with two clusters it would act on the keys of either. */
+    private static Finding oneCluster(List<Member> members) {
+        Map<String, String> clusters = new TreeMap<>();
+        for (Member member : members) {
+            member.cluster()
+                    .ifPresent(id -> clusters.merge(id, member.endpoint().toString(), (a, b) -> a + ", " + b));
+        }
+        if (clusters.size() > 1) {
+            return Finding.failed(
+                    ExitCode.CONFIG,
+                    clusters.entrySet().stream()
+                            .map(cluster -> cluster.getKey() + " at " + cluster.getValue())
+                            .collect(Collectors.joining("; ", "the endpoints belong to different clusters: ", "")),
+                    "list only the members of one cluster in --endpoints or ETCDCTL_ENDPOINTS");
+        }
+        return members.stream().allMatch(member -> member.cluster().isPresent())
+                ? Finding.ok("all endpoints belong to the cluster " + String.join("", clusters.keySet()))
+                : Finding.notChecked("not every endpoint reported its cluster");
     }
 
     /** A linearizable read needs a quorum. etcd checks the key's permissions only after the quorum has confirmed the read. */
