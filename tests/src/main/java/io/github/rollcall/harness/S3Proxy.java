@@ -43,6 +43,8 @@ public final class S3Proxy implements AutoCloseable {
         LOSE_RESPONSE,
         /** The response is 409 {@code ConditionalRequestConflict}. */
         CONFLICT,
+        /** The response is a web page with status 200, and S3 never sees the request. */
+        WEB_PAGE,
         /** The request is applied without its condition, as in a store that only resembles S3. */
         IGNORE_CONDITION
     }
@@ -113,6 +115,8 @@ public final class S3Proxy implements AutoCloseable {
             if (fault == Fault.CONFLICT) {
                 String xml = "<Error><Code>ConditionalRequestConflict</Code><Message>Conflict</Message></Error>";
                 respond(exchange, 409, xml.getBytes(StandardCharsets.UTF_8));
+            } else if (fault == Fault.WEB_PAGE) {
+                respond(exchange, 200, "<html><body>Blocked</body></html>".getBytes(StandardCharsets.UTF_8));
             } else if (fault != Fault.LOSE_REQUEST) {
                 HttpResponse<byte[]> response = forward(exchange, body, fault);
                 if (fault != Fault.LOSE_RESPONSE) {

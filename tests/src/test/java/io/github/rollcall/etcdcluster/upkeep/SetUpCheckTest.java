@@ -12,9 +12,11 @@ import io.github.rollcall.harness.IamProxy;
 import io.github.rollcall.harness.IamRequest;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.S3Proxy;
 import io.github.rollcall.harness.Servers;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -157,6 +159,27 @@ class SetUpCheckTest {
         assertThat(withoutDelete.row("newest backup").result()).isEqualTo("warning");
         assertThat(withNeither.row("store write").result()).isEqualTo("not checked");
         assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void aWebPageOfAProxyDoesNotCountAsADeletion() {
+        CheckReport onlyDeletions = backUpBehindWebPage("DELETE .*");
+        CheckReport allWrites = backUpBehindWebPage("(DELETE|PUT) .*");
+
+        assertThat(onlyDeletions.exit()).isEqualTo(69);
+        assertThat(onlyDeletions.row("store delete").detail()).contains(".rollcall-check-", "still exists");
+        assertThat(onlyDeletions.row("store abort upload").result()).isEqualTo("not checked");
+        assertThat(allWrites.row("store write").result()).isEqualTo("failed");
+        assertThat(allWrites.row("store delete").result()).isEqualTo("not checked");
+    }
+
+    private CheckReport backUpBehindWebPage(String requests) {
+        try (S3Proxy proxy = S3Proxy.before(Moto.shared())) {
+            proxy.on(requests, Collections.nCopies(30, S3Proxy.Fault.WEB_PAGE).toArray(S3Proxy.Fault[]::new));
+            return CheckReport.of(check("--backup", store, "--endpoints=" + node.clientUrl())
+                    .aws(proxy.url())
+                    .run());
+        }
     }
 
     @Test

@@ -75,16 +75,42 @@ public final class StoreChecks {
     private Optional<Finding> addWriteRows(Checklist rows, Use use) {
         Removal removal = new Removal(delete(), abort());
         RoundTrip trip = roundTrip(removal, use);
+        boolean isLeftBehind = trip.read().isPresent() && probeExists();
+        // A proxy can respond to a deletion with a page of its own, which the SDK accepts as a success.
+        boolean isDoubtful = isLeftBehind || trip.write().exit() == ExitCode.UNAVAILABLE;
         if (use == Use.RESTORE) {
             rows.report("store write", trip.write().orWarning("a restore would not be recorded in the store"));
         } else {
             rows.report("store write", trip.write());
-            rows.report("store abort upload", removal.abort());
+            rows.report("store abort upload", isDoubtful ? unconfirmed(removal.abort()) : removal.abort());
         }
-        if (use == Use.UPLOAD_AND_DELETE) {
-            rows.report("store delete", removal.delete());
+        if (isLeftBehind) {
+            Finding left = Finding.failed(
+                    ExitCode.UNAVAILABLE,
+                    "the probe " + probe + " still exists after its deletion was confirmed",
+                    "check that no proxy blocks DELETE requests, and delete the probe");
+            rows.report(
+                    "store delete",
+                    use == Use.UPLOAD_AND_DELETE ? left : left.orWarning("this command line deletes no backup"));
+        } else if (use == Use.UPLOAD_AND_DELETE) {
+            rows.report("store delete", isDoubtful ? unconfirmed(removal.delete()) : removal.delete());
         }
         return trip.read();
+    }
+
+    private static Finding unconfirmed(Finding removal) {
+        return removal.result() == Finding.Result.OK
+                ? Finding.notChecked("the request succeeded, but the response may not have come from the store")
+                : removal;
+    }
+
+    /** Returns false if the probe cannot be read. Without s3:ListBucket, S3 denies reading an object that does not exist. */
+    private boolean probeExists() {
+        try {
+            return bucket.read(probe).isPresent();
+        } catch (RollcallException e) {
+            return false;
+        }
     }
 
     private Finding delete() {
