@@ -1,6 +1,7 @@
 package io.github.rollcall.check;
 
 import io.github.rollcall.tool.OptionGroup;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,6 +39,17 @@ public class CheckOptions extends OptionGroup {
     public boolean isJson() {
         OptionSpec json = command == null ? null : command.findOption("--json");
         return json != null && Boolean.TRUE.equals(json.getValue());
+    }
+
+    /** Returns the value of {@code --http}, if the command has that option and it was given. */
+    public Optional<String> httpAddress() {
+        OptionSpec http = command == null ? null : command.findOption("--http");
+        return http == null ? Optional.empty() : http.stringValues().stream().reduce((earlier, later) -> later);
+    }
+
+    /** Returns the name of the tool that these options belong to, or an empty string if they belong to none. */
+    public String toolName() {
+        return command == null ? "" : command.root().name();
     }
 
     /** The options {@code --check} and {@code --json}, for a command that prints no other JSON. */

@@ -34,9 +34,13 @@ public final class Checklist {
         this.workers = workers;
     }
 
-    /** Runs the checks that {@code checks} adds, prints the report on stdout, and returns the exit code. */
+    /** Runs the checks that {@code checks} adds and the check of {@code --http}, prints the report, and returns the exit code. */
     public static int run(CheckOptions options, Consumer<Checklist> checks) {
-        Report report = report(TIME_LIMIT, checks);
+        Report report = report(TIME_LIMIT, list -> {
+            checks.accept(list);
+            options.httpAddress()
+                    .ifPresent(address -> list.add("--http", () -> HttpPortCheck.of(address, options.toolName())));
+        });
         System.out.print(options.isJson() ? report.json() : report.table());
         return report.exit();
     }
