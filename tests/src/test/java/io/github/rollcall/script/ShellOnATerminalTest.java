@@ -66,7 +66,7 @@ class ShellOnATerminalTest {
                               tg/api i-0fedcba9876543210:8080 in service
                             ]
                             """)
-                    .containsPattern("RollcallException: not found: [^\n]*\nrollcall> ");
+                    .containsPattern("RollcallException: elb/missing: not found: [^\n]*\nrollcall> ");
         }
     }
 }

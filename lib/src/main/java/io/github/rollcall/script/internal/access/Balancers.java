@@ -54,7 +54,12 @@ public final class Balancers {
     }
 
     public List<Registration> members(String name) {
-        return registrations(name, named(name)).toList();
+        try {
+            return registrations(name, named(name)).toList();
+        } catch (RollcallException e) {
+            // The message of AWS does not always say which name it did not find.
+            throw AwsErrors.isNotFound(e) ? new RollcallException(e.exit(), name + ": " + e.getMessage(), e) : e;
+        }
     }
 
     /**
