@@ -167,10 +167,10 @@ class SetUpCheckTest {
         CheckReport allWrites = backUpBehindWebPage("(DELETE|PUT) .*");
 
         assertThat(onlyDeletions.exit()).isEqualTo(69);
-        assertThat(onlyDeletions.row("store delete").detail()).contains(".rollcall-check-", "still exists");
-        assertThat(onlyDeletions.row("store abort upload").result()).isEqualTo("not checked");
+        assertThat(onlyDeletions.row("store delete").detail()).contains("not from AWS");
+        assertThat(onlyDeletions.row("store abort upload").result()).isEqualTo("failed");
         assertThat(allWrites.row("store write").result()).isEqualTo("failed");
-        assertThat(allWrites.row("store delete").result()).isEqualTo("not checked");
+        assertThat(allWrites.row("store delete").result()).isEqualTo("failed");
     }
 
     private CheckReport backUpBehindWebPage(String requests) {

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.http.HttpStatusCode;
+import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
@@ -30,6 +32,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.S3Response;
 
 /**
  * The objects of one bucket, in whichever region it is. Every failure is a {@link RollcallException}, for which
@@ -192,13 +195,13 @@ public final class S3Bucket {
 
     /** Deletes an object. This also succeeds if the object does not exist. */
     public void delete(String key) {
-        call(s3 -> s3.deleteObject(request -> request.bucket(name).key(key)));
+        call(s3 -> confirmed(s3.deleteObject(request -> request.bucket(name).key(key))));
     }
 
     /** Deletes an object, provided that it has this ETag. */
     public Outcome delete(String key, String etag) {
         return conditionally(s3 -> {
-            s3.deleteObject(request -> request.bucket(name).key(key).ifMatch(etag));
+            confirmed(s3.deleteObject(request -> request.bucket(name).key(key).ifMatch(etag)));
             return "";
         });
     }
@@ -215,8 +218,8 @@ public final class S3Bucket {
 
     /** Aborts an upload that does not exist. If the request is authorized, S3 rejects it with {@code NoSuchUpload}. */
     public void abortUnknownUpload(String key) {
-        call(s3 ->
-                s3.abortMultipartUpload(request -> request.bucket(name).key(key).uploadId("rollcall-check")));
+        call(s3 -> confirmed(
+                s3.abortMultipartUpload(request -> request.bucket(name).key(key).uploadId("rollcall-check"))));
     }
 
     /**
@@ -295,6 +298,16 @@ public final class S3Bucket {
                 return Optional.empty();
             }
         });
+    }
+
+    /** S3 confirms a deletion with a response that has no content. The SDK would also accept a proxy's page. */
+    private static S3Response confirmed(S3Response response) {
+        SdkHttpResponse http = response.sdkHttpResponse();
+        if (http.statusCode() != HttpStatusCode.NO_CONTENT
+                && !http.firstMatchingHeader("Content-Length").equals(Optional.of("0"))) {
+            throw AwsErrors.foreign("HTTP " + http.statusCode() + " with content, in response to a deletion");
+        }
+        return response;
     }
 
     private Outcome conditionally(Function<S3Client, String> request) {
