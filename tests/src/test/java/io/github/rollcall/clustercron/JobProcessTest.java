@@ -30,7 +30,8 @@ class JobProcessTest extends JobScene {
 
             // A process that has exited, but that nobody has reaped, has no command line.
             await().atMost(LONG).until(() -> command.info().command().isEmpty());
-            assertThat(lines("term")).hasSize(1);
+            // The command timeout passes TERM on, so the work can get it more than once.
+            assertThat(lines("term")).isNotEmpty();
             assertThat(etcd.all("/clustercron/.jobs/import/lock")).hasSize(1);
         } finally {
             command.destroyForcibly();
