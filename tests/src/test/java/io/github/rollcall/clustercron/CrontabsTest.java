@@ -34,6 +34,7 @@ class CrontabsTest {
             """
             set -e
             cp /etc/passwd /etc/group "$1/etc"
+            cp "$2" "$1/bin/cron"
             mount --bind "$1/etc" /etc
             mount --bind "$1/bin" /usr/local/bin
             mount -t tmpfs none /run
@@ -41,7 +42,7 @@ class CrontabsTest {
             ln -s /run /var/run
             mkdir -p /var/spool/cron/crontabs /var/lib/node_exporter
             [ ! -S /dev/log ] || mount --bind /dev/null /dev/log
-            exec "$2" -f
+            exec /usr/local/bin/cron -f
             """;
 
     private static final String STUB =
