@@ -148,8 +148,11 @@ final class Console implements AutoCloseable {
     }
 
     private void settle(List<String> expected) {
-        await().untilAsserted(() ->
-                assertThat(all().lines().map(Console::shape)).containsExactlyInAnyOrderElementsOf(expected));
+        // etcd refuses a new member until the others have been connected for five seconds. The tool logs that wait.
+        await().untilAsserted(() -> assertThat(all().lines()
+                        .filter(line -> !line.matches(".*: waiting reason=.*unhealthy cluster.*"))
+                        .map(Console::shape))
+                .containsExactlyInAnyOrderElementsOf(expected));
     }
 
     private String all() {
