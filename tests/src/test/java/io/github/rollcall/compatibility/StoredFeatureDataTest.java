@@ -116,7 +116,7 @@ class StoredFeatureDataTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theBackupIsListedRestoredAndLaterExpired(Release release) throws IOException {
+    void theBackupIsListedRestoredAndKept(Release release) throws IOException {
         JsonObject backup = json(release, "backup.json");
         String key = backup.get("key").getAsString();
         features.s3.putObject(
@@ -131,7 +131,8 @@ class StoredFeatureDataTest {
         succeeded(features.clusterTool(lab)
                 .args("--backup", "--keep-last=1", "--keep-hourly=0", "--keep-daily=0", "--keep-weekly=0")
                 .run());
-        assertThat(list(lab)).doesNotContain(key).hasLineCount(2);
+        // Retention never deletes the backups of an earlier history, and the list shows them last.
+        assertThat(list(lab)).hasLineCount(3).endsWith(key + "\n");
     }
 
     private String list(EtcdLab lab) {
