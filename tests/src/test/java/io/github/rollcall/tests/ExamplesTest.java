@@ -100,13 +100,15 @@ class ExamplesTest extends ElbPresenceScene {
     @ParameterizedTest
     @MethodSource("units")
     void theToolHasTheOptionsThatAUnitGivesIt(Path unit) throws IOException {
-        Matcher line = Pattern.compile("/usr/local/bin/((?:elb|etcd|lb)[a-z-]+)((?: (?!--? )[^\\s;&|'\\\\]+)*)")
+        Matcher line = Pattern.compile("/usr/local/bin/((?:elb|etcd|lb|cluster)[a-z-]+)((?: (?!--? )[^\\s;&|'\\\\]+)*)")
                 .matcher(Files.readString(unit)
                         .replaceAll("(?m)^#.*", "")
                         .replace("$PRESENCE", "--all --host-ip 10.0.1.7")
                         .replace("${LEAVE_ON}", "spot,scale-in")
                         .replace("${LINGER}", "15s")
                         .replace(" $OPTIONS", "")
+                        .replaceAll(" \"\\$+@\"| \\$CLUSTERCRON_\\w+", "")
+                        .replace("$$LEAVE'", "--leave-on spot,scale-in --all'")
                         .replace("${KEY}", "elb/us-east-1/web/multiple"));
 
         assertThat(line.find()).isTrue();
