@@ -46,8 +46,8 @@ class LbManagerPageInABrowserTest extends LbManagerScene {
                     browser,
                     "Needs attention",
                     "held back: would remove 3 of 3 at once (--max-removals 1)",
-                    "put the keys back");
-            assertThat(browser.text().indexOf("put the keys back"))
+                    "write the keys again");
+            assertThat(browser.text().indexOf("write the keys again"))
                     .as("at the top")
                     .isLessThan(browser.text().indexOf("Desired"));
             browser.picture("lbmanager-held-back");
