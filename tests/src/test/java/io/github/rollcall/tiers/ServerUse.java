@@ -34,6 +34,7 @@ final class ServerUse {
 
     private static final Set<Call> STARTS = Set.of(
             new Call("java/lang/ProcessBuilder", "start"),
+            new Call("org/openqa/selenium/chrome/ChromeDriver", CONSTRUCTOR),
             new Call("com/github/tomakehurst/wiremock/WireMockServer", CONSTRUCTOR));
 
     private static final String LIBRARY =
