@@ -4,8 +4,17 @@
 //DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
 //DEPS io.github.rollcall:rollcall-all:0.4.0
 
+import io.github.rollcall.aws.AwsOptions
 import io.github.rollcall.script.*
 import io.github.rollcall.tool.*
+
+// A missing region is an error of the whole run, and not of one row.
+try {
+    new AwsOptions().clients().region();
+} catch (RollcallException e) {
+    System.err.println("who-is-master: " + e.getMessage());
+    System.exit(e.exit());
+}
 
 var rc = Rollcall.open()
 var table = new TextTable("LOAD BALANCER", "MASTER", "WHY")
