@@ -146,9 +146,7 @@ final class Scripts {
             JsonObject built = BUILT.get(script.getValue().replaceAll(".*/|\\.java", ""));
             Files.writeString(CHECKOUT.resolve(script.getKey()), built.toString());
         }
-        Files.writeString(CHECKOUT.resolve("jbang"), "#!/bin/sh\n[ \"$2\" = build ] || exec cat \"${0%/*}/${4%%@*}\"\n")
-                .toFile()
-                .setExecutable(true);
+        Programs.write(CHECKOUT.resolve("jbang"), "#!/bin/sh\n[ \"$2\" = build ] || exec cat \"${0%/*}/${4%%@*}\"\n");
     }
 
     /** The jars that a script runs from, its own first. */

@@ -63,6 +63,18 @@ class NewCodeTest {
         assertClean(Linters.shell(CodeFiles.newShellScripts()));
     }
 
+    /** A program that the tests' JVM writes itself sometimes fails with "Text file busy". */
+    @Test
+    void testsCreateTheirProgramsWithTheHarness() throws IOException {
+        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("tests/src"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".java")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(Files.readString(file).matches("(?s).*\\.setExecutable\\(.*"))
+                            .as("%s must use Programs.write", file)
+                            .isFalse());
+        }
+    }
+
     @Test
     void onlyFilesOfTheLastReleaseAreExempt() throws IOException {
         Run released = git("ls-tree", "-r", "--name-only", Release.V0_2_0.commit());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.File;
@@ -65,9 +66,7 @@ class CrontabsTest {
         write(
                 "etc/pam.d/cron",
                 "auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n");
-        write("bin/clustercron", STUB.replace("FOLDER", folder.toString()))
-                .toFile()
-                .setExecutable(true);
+        Programs.write(folder.resolve("bin/clustercron"), STUB.replace("FOLDER", folder.toString()));
         File calls = Files.createDirectory(folder.resolve("calls")).toFile();
 
         ToolRunner.Run daemon = ToolRunner.command("sh", "-c", START_CRON, "sh", folder.toString(), cron.toString())

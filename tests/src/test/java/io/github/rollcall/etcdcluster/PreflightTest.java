@@ -8,13 +8,12 @@ import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,8 +157,7 @@ class PreflightTest extends ClusterScene {
     }
 
     private void install(String program, String output) throws IOException {
-        Path file = Files.writeString(folder.resolve(program), "#!/bin/sh\necho " + output + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Programs.write(folder.resolve(program), "#!/bin/sh\necho " + output + "\n");
     }
 
     private void check(Verdict verdict) {

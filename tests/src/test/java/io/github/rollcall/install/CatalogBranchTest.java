@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -138,7 +139,7 @@ class CatalogBranchTest extends GitScene {
 
     @Test
     void aMissingUrlAndARejectedPushAreExplained() throws IOException {
-        Folders.write(remote.resolve("hooks/pre-receive"), "#!/bin/sh\nexit 1\n");
+        Programs.write(remote.resolve("hooks/pre-receive"), "#!/bin/sh\nexit 1\n");
 
         Run noUrl = publish("--git", "origin");
         Run rejected = publish("--git", "origin", "--url", "https://tools.example.com");

@@ -2,6 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.tool.Digests;
@@ -36,10 +37,10 @@ class InstallerScriptTest {
             Files.createSymbolicLink(
                     bin.resolve(harmless), Files.exists(program) ? program : Path.of("/bin", harmless));
         }
-        Folders.write(bin.resolve("id"), "#!/bin/sh\necho 0\n");
-        Folders.write(bin.resolve("rpm"), "#!/bin/sh\nexit 1\n");
-        Folders.write(folder.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: 3.5.13'\n");
-        Folders.write(folder.resolve("javac"), "#!/bin/sh\necho 'javac 17.0.1'\n");
+        Programs.write(bin.resolve("id"), "#!/bin/sh\necho 0\n");
+        Programs.write(bin.resolve("rpm"), "#!/bin/sh\nexit 1\n");
+        Programs.write(folder.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: 3.5.13'\n");
+        Programs.write(folder.resolve("javac"), "#!/bin/sh\necho 'javac 17.0.1'\n");
         record("systemctl", "");
         record("sleep", "");
         record("dnf", "case $3 in etcd) cp etcd bin ;; java-*) cp javac bin ;; esac");
@@ -50,7 +51,7 @@ class InstallerScriptTest {
     }
 
     private void record(String command, String then) throws IOException {
-        Folders.write(bin.resolve(command), "#!/bin/sh\necho \"" + command + " $*\" >>log\n" + then + "\n");
+        Programs.write(bin.resolve(command), "#!/bin/sh\necho \"" + command + " $*\" >>log\n" + then + "\n");
     }
 
     private ToolRunner installer(String arguments) {
@@ -91,7 +92,7 @@ class InstallerScriptTest {
     @ParameterizedTest
     @CsvSource({"3.3.25, 78", "3.4.23, 0", "3.10.0, 0"})
     void anEtcdThatIsTooOldIsRefused(String version, int exit) throws IOException {
-        Folders.write(bin.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: " + version + "'\n");
+        Programs.write(bin.resolve("etcd"), "#!/bin/sh\necho 'etcd Version: " + version + "'\n");
 
         Run run = run(installer("--package etcd"), exit);
 

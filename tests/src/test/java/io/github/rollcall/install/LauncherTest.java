@@ -2,6 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -27,6 +28,7 @@ class LauncherTest {
         JavaCommand command = new JavaCommand(
                 Path.of("/no/such/jdk"), List.of(), List.of(Files.createFile(folder.resolve(jar))), "One");
         Launcher.write(folder, "one", "", Launcher.Location.MOVABLE, command);
+        Programs.copy(folder.resolve("bin/one"), folder.resolve("bin/one"));
     }
 
     private Run run() {
@@ -44,9 +46,7 @@ class LauncherTest {
                 echo 'Picked up JAVA_TOOL_OPTIONS: -Xmx1g' >&2
                 echo 'openjdk version "%s" 2020-01-01' >&2
                 """;
-        Files.writeString(folder.resolve("java"), java.formatted(version))
-                .toFile()
-                .setExecutable(true);
+        Programs.write(folder.resolve("java"), java.formatted(version));
     }
 
     /** Not with 1, which is the JVM's own code, and clustercron's for "not master". */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.File;
 import java.io.IOException;
@@ -57,7 +58,7 @@ class SystemdUnitsTest {
     @Test
     void aPathWithSpecialCharactersIsQuoted() throws IOException {
         Path bin = folder.resolve("my tools 100% $HOME `x`");
-        Folders.write(bin.resolve("etcd-aws-cluster"), "#!/bin/sh\necho started\n");
+        Programs.write(bin.resolve("etcd-aws-cluster"), "#!/bin/sh\necho started\n");
 
         install("etcd-aws-cluster", bin.toString());
 

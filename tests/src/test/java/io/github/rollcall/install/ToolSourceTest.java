@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,9 +37,7 @@ class ToolSourceTest {
 
     @Test
     void whatIsMalformedIs65() throws IOException {
-        Files.writeString(folder.resolve("jbang"), "#!/bin/sh\necho Update available\n")
-                .toFile()
-                .setExecutable(true);
+        Programs.write(folder.resolve("jbang"), "#!/bin/sh\necho Update available\n");
         ToolSource checkout = ToolSource.of(folder.toString());
         assertFails(65, "unexpected output from JBang for one: 'Update available'", () -> checkout.build("one"));
 

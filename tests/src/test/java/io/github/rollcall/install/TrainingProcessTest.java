@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.internal.training.TrainingPlan;
 import io.github.rollcall.tool.Log;
@@ -60,7 +61,7 @@ public class TrainingProcessTest {
     void anArchiveStaysWhereTheLayerAboveItFails(@TempDir Path folder) throws Exception {
         assumeTrue(ClassArchive.AHEAD_OF_TIME, "before JDK 25 there is no layer");
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
-        Folders.write(
+        Programs.write(
                 java, "#!/bin/sh\ncase $* in *AtExit=*) exit 1 ;; esac\n/bin/touch %s/archive\n".formatted(folder));
 
         JavaCommand trained = new ClassArchive("clustercron", folder)

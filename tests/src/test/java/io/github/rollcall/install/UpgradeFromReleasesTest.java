@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class UpgradeFromReleasesTest {
     private Path checkout(String name, String describe) throws IOException {
         Path checkout = Files.createDirectories(folder.resolve(name));
         Files.writeString(checkout.resolve("jbang-catalog.json"), "{\"aliases\": {\"one\": {}, \"two\": {}}}");
-        Folders.write(checkout.resolve("jbang"), "#!/bin/sh\n[ \"$2\" = build ] || exec " + describe + "\n");
+        Programs.write(checkout.resolve("jbang"), "#!/bin/sh\n[ \"$2\" = build ] || exec " + describe + "\n");
         return checkout;
     }
 
@@ -73,7 +74,7 @@ class UpgradeFromReleasesTest {
     @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63"})
     void removalAndUpgradeLeaveNothingBehind(String release, String commit) throws IOException {
         installWithRelease(commit, "one", "two");
-        Path oldLauncher = Files.copy(bin().resolve("two"), folder.resolve("old-two"));
+        Path oldLauncher = Programs.copy(bin().resolve("two"), folder.resolve("old-two"));
 
         install("--remove", "one");
         assertThat(bin().resolve("one")).doesNotExist();

@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,8 +49,7 @@ class PurgeOnATerminalTest {
         String java = Stream.of(ToolRunner.withoutJbang("LbManager").words())
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
-        Path launcher = Files.writeString(folder.resolve("purge"), "#!/bin/sh\nexec " + java + " purge\n");
-        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        Programs.write(folder.resolve("purge"), "#!/bin/sh\nexec " + java + " purge\n");
         Files.writeString(folder.resolve("cleanup.sh"), "purge\nexit $?\n");
         try (EtcdServer etcd = EtcdServer.start()) {
             etcd.put("/lbManager/elb/us-east-1/web/multiple/i-1", "");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,8 +41,7 @@ class ChildProcessTest {
 
     @Test
     void whatTheSystemDoesNotExecuteIsTheShells126(@TempDir Path folder) throws IOException {
-        Path script = Files.writeString(folder.resolve("job"), "#!/etc/passwd\n");
-        assertThat(script.toFile().setExecutable(true)).isTrue();
+        Path script = Programs.write(folder.resolve("job"), "#!/etc/passwd\n");
 
         assertThatThrownBy(() -> ChildProcess.start(List.of(script.toString())))
                 .isInstanceOfSatisfying(

@@ -7,6 +7,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,8 +66,7 @@ class ManualScriptsTest {
     /** Writes a command that appends its arguments to the returned file. */
     private Path command(String name) throws IOException {
         Path log = folder.resolve(name + ".log");
-        Path command = Files.writeString(folder.resolve(name), "#!/bin/sh\necho \"ran $*\" >>" + log + "\n");
-        assertThat(command.toFile().setExecutable(true)).isTrue();
+        Programs.write(folder.resolve(name), "#!/bin/sh\necho \"ran $*\" >>" + log + "\n");
         return log;
     }
 

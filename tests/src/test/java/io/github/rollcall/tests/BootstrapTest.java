@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -83,9 +84,7 @@ class BootstrapTest {
     /** A {@code ./jbang} that finds an installed one, which prints what it is given and ends with 3, or CODE: no JVM is started. */
     private ToolRunner beforeAnInstalledJbang(Path checkout) throws IOException {
         Path bin = Files.createDirectories(folder.resolve("installed"));
-        Files.writeString(bin.resolve("jbang"), "#!/bin/sh\necho installed \"$@\"\nexit ${CODE:-3}\n")
-                .toFile()
-                .setExecutable(true);
+        Programs.write(bin.resolve("jbang"), "#!/bin/sh\necho installed \"$@\"\nexit ${CODE:-3}\n");
         return jbang(checkout).env("PATH", checkout + ":" + bin + ":" + System.getenv("PATH"));
     }
 
@@ -311,7 +310,7 @@ class BootstrapTest {
         ToolRunner tool = jbang(ToolRunner.root(), "elb-presence");
         Path old = Files.createDirectories(folder.resolve("jdk/bin")).getParent();
         Files.writeString(old.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
-        Files.writeString(old.resolve("bin/javac"), "#!/bin/sh\n").toFile().setExecutable(true);
+        Programs.write(old.resolve("bin/javac"), "#!/bin/sh\n");
 
         assertFails(
                 69,

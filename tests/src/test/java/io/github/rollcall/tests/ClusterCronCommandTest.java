@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.NotifySocket;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,8 +129,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
         "#!/usr/bin/env no-such, 127",
     })
     void aScriptWhoseInterpreterIsAbsentIsReported(String line, int code) throws IOException {
-        Path job = Files.writeString(file("job"), line.replace("<CR>", "\r") + "\nexit 0\n");
-        Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path job = Programs.write(file("job"), line.replace("<CR>", "\r") + "\nexit 0\n");
 
         InProcess.Run run = on(first, "elb", web, job.toString()).run();
 
@@ -279,7 +278,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
     /** As by sudo: the job is root's, and its clustercron an ordinary user's. */
     @Test
     void aJobOfAnotherUserIsAwaited() throws IOException {
-        Path asRoot = Files.copy(Path.of("/usr/bin/setpriv"), file("as-root"));
+        Path asRoot = Programs.copy(Path.of("/usr/bin/setpriv"), file("as-root"));
         Files.setAttribute(asRoot, "unix:mode", 04755);
         Path goesOn = Files.createFile(file("goes-on"));
         String job = "while [ -e " + goesOn + " ]; do sleep 0.1; done; exit 3";
@@ -300,14 +299,8 @@ class ClusterCronCommandTest extends ClusterCronScene {
     private ToolRunner withSyslogAt(Path socket, ToolRunner tool) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can put a file in another's place");
         Path real = file("real-logger");
-        Files.copy(
-                Path.of("/usr/bin/logger"),
-                real,
-                StandardCopyOption.REPLACE_EXISTING,
-                StandardCopyOption.COPY_ATTRIBUTES);
-        Path logger =
-                Files.writeString(file("logger"), "#!/bin/sh\nexec " + real + " --socket " + socket + " \"$@\"\n");
-        Files.setPosixFilePermissions(logger, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Programs.copy(Path.of("/usr/bin/logger"), real);
+        Path logger = Programs.write(file("logger"), "#!/bin/sh\nexec " + real + " --socket " + socket + " \"$@\"\n");
         return ToolRunner.command(
                         "unshare", "-m", "sh", "-c", "mount --bind " + logger + " /usr/bin/logger && exec \"$@\"", "sh")
                 .aws(aws.url())
@@ -427,8 +420,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
 
     @Test
     void findsCommandsAlsoInAFolderThatTheLocaleHasNoLettersFor() throws IOException {
-        Path job = Files.writeString(Files.createDirectory(file("büro")).resolve("my-job"), "#!/bin/sh\necho done\n");
-        Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path job = Programs.write(Files.createDirectory(file("büro")).resolve("my-job"), "#!/bin/sh\necho done\n");
 
         Run run = ToolRunner.command("env", "LC_ALL=C", "PATH=" + job.getParent() + ":/usr/bin:/bin")
                 .aws(aws.url())
@@ -445,8 +437,7 @@ class ClusterCronCommandTest extends ClusterCronScene {
     @ValueSource(strings = {"<&-", ">&-", "<&- >&- 2>&-"})
     void runsWithACrontabsPathAndClosedStreams(String closed) throws IOException {
         Path jobs = Files.createDirectory(file("jobs"));
-        Path job = Files.writeString(jobs.resolve("my-job"), "#!/bin/sh -e\necho out\necho err >&2\n/usr/bin/wc -c\n");
-        Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Programs.write(jobs.resolve("my-job"), "#!/bin/sh -e\necho out\necho err >&2\n/usr/bin/wc -c\n");
 
         Run run = ToolRunner.command("/bin/sh", "-c", "PATH='$PATH:" + jobs + "' exec \"$@\" " + closed, "sh")
                 .aws(aws.url())

@@ -9,6 +9,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -45,16 +46,12 @@ class DemoTest {
                 "lbmanager", ToolRunner.withoutJbang("LbManager"));
         for (Map.Entry<String, ToolRunner> tool : tools.entrySet()) {
             String command = "'" + String.join("' '", tool.getValue().words()) + "'";
-            Files.writeString(folder.resolve(tool.getKey()), "#!/bin/sh\nexec " + command + " \"$@\"\n")
-                    .toFile()
-                    .setExecutable(true);
+            Programs.write(folder.resolve(tool.getKey()), "#!/bin/sh\nexec " + command + " \"$@\"\n");
         }
         String plain =
                 Packed.jbang("$JAVA_HOME/bin/java", ToolRunner.jbangsOwnJars().toString());
         String first = "#!/bin/sh\ntool=${0%/*}/${1%%@*}\n[ ! -x $tool ] || { shift; exec $tool \"$@\"; }\n";
-        Files.writeString(folder.resolve("jbang"), plain.replace("#!/bin/sh\n", first))
-                .toFile()
-                .setExecutable(true);
+        Programs.write(folder.resolve("jbang"), plain.replace("#!/bin/sh\n", first));
         return folder + ":" + System.getenv("PATH");
     }
 

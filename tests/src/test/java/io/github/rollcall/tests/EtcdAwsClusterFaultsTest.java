@@ -9,6 +9,7 @@ import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdLab.Way;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -115,8 +116,7 @@ class EtcdAwsClusterFaultsTest {
     void aNodeWhoseEtcdCouldNotStartIsNotAdded() throws Exception {
         startFirst();
         Node second = lab.scale(2).get(0);
-        Path etcd = Files.writeString(folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.3.25\n");
-        Files.setPosixFilePermissions(etcd, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Programs.write(folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.3.25\n");
 
         ToolRunner.Run older = second.process()
                 .env("PATH", folder + ":" + System.getenv("PATH"))
@@ -129,8 +129,7 @@ class EtcdAwsClusterFaultsTest {
 
     @Test
     void anEtcdThatSkipsAVersionIsNeitherAddedNorStarted() throws Exception {
-        Path etcd = Files.writeString(folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.99.0\n");
-        Files.setPosixFilePermissions(etcd, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Programs.write(folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.99.0\n");
         try (EtcdLab three = EtcdLab.cluster(3)) {
             for (Node node : List.of(three.scale(4).get(0), three.serving().get(0))) {
                 node.kill();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ class InstallTest {
         shared = Path.of(ToolRunner.installed("clustercron").words()[0])
                 .getParent()
                 .getParent();
-        Files.copy(ToolRunner.built().resolve("jbang"), small.resolve("jbang"), StandardCopyOption.COPY_ATTRIBUTES);
+        Programs.copy(ToolRunner.built().resolve("jbang"), small.resolve("jbang"));
         Files.writeString(
                 small.resolve("jbang-catalog.json"),
                 "{\"aliases\": {\"one\": {}, \"two\": {}, \"clustercron\": {}}}\n");

@@ -2,6 +2,7 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -70,10 +71,9 @@ class PublishTest extends ElbPresenceScene {
     @Test
     void runsThroughAnotherCatalogAndAsAnAppThatNeedsNoNetwork() throws IOException {
         Path home = folder.resolve("home");
-        Path command = Files.writeString(
+        Path command = Programs.write(
                 folder.resolve("jbang"),
                 Packed.jbang("$JAVA_HOME/bin/java", ToolRunner.jbangsOwnJars().toString()));
-        assertThat(command.toFile().setExecutable(true)).isTrue();
         Files.writeString(
                 folder.resolve("jbang-catalog.json"),
                 "{\"aliases\": {\"cron\": {\"script-ref\": \"clustercron@" + CATALOG + "\"}}}");

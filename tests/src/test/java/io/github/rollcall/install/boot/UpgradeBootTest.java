@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -31,10 +32,9 @@ class UpgradeBootTest extends WebScene {
             Files.writeString(checkout.resolve(Path.of(file).getFileName()), fileOf(release, file));
         }
         String jbang = ToolRunner.root().resolve("jbang").toString();
-        Path script = Files.writeString(
+        Programs.write(
                 checkout.resolve("jbang"),
                 "#!/bin/sh\nexec '%s' --quiet \"$2\" ${4:+tools} '%s/ElbPresence.java'\n".formatted(jbang, checkout));
-        assertThat(script.toFile().setExecutable(true)).isTrue();
         Run run = ToolRunner.command(jbang, checkout + "/Install.java", "--from", checkout.toString())
                 .args("--bundle", site + "/bundles", "elb-presence")
                 .start();
