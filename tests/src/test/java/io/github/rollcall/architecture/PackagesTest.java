@@ -2,14 +2,18 @@ package io.github.rollcall.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.github.rollcall.compatibility.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +132,29 @@ class PackagesTest {
                 "membership.internal.observe",
                 "etcdcluster",
                 "clustercron.internal.election");
+    }
+
+    /** A signature of the API is frozen, so it must not name a type that can change in any version. */
+    @Test
+    void theApiNamesNoInternalType() {
+        List<JavaMember> api = LIBRARY.stream()
+                .filter(PackagesTest::isApi)
+                .flatMap(type -> type.getMembers().stream())
+                .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC)
+                        || member.getModifiers().contains(JavaModifier.PROTECTED))
+                .toList();
+
+        assertThat(api)
+                .isNotEmpty()
+                .filteredOn(member ->
+                        member.getAllInvolvedRawTypes().stream().anyMatch(type -> Promise.excludes(type.getName())))
+                .isEmpty();
+    }
+
+    private static boolean isApi(JavaClass type) {
+        return type.getModifiers().contains(JavaModifier.PUBLIC)
+                && !Promise.excludes(type.getName())
+                && type.getEnclosingClass().map(PackagesTest::isApi).orElse(true);
     }
 
     @Test

@@ -118,7 +118,7 @@ class LibraryApiTest {
         List<JApiClass> classes = new ArrayList<>(new JarArchiveComparator(comparison)
                 .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
         assertThat(classes).as("compared classes").isNotEmpty();
-        classes.removeIf(type -> type.getFullyQualifiedName().contains(".internal."));
+        classes.removeIf(type -> Promise.excludes(type.getFullyQualifiedName()));
         Set<String> wasPublic = classes.stream()
                 .filter(type -> type.getOldClass()
                         .filter(old -> Modifier.isPublic(old.getModifiers()))
