@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of {@code --check} that come from one observation of the group, which is made by the code of a real run. Scripts use
- * {@code upkeep.SetUpCheck} instead; this class is public only because that class is in another package, and it is not a stable API.
+ * {@code upkeep.SetUpCheck} instead. This class is public only because that class is in another package. It can change in any version.
+ *
+ * @hidden
  */
 @NullMarked
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on a class, but Error Prone does not know that.
 public final class GroupChecks implements AutoCloseable {
     private final EtcdClusterService service;
     private final Mode mode;
@@ -157,8 +160,8 @@ public final class GroupChecks implements AutoCloseable {
     /** Checks that a new instance with this etcd and this quota could join the cluster. */
     public Finding compatibility() {
         InstalledEtcd installed = new InstalledEtcd(service.options().variables());
-        if (view.mostUpToDateMember() == null || installed.version().isEmpty()) {
-            return Finding.notChecked("this needs a running cluster, and etcd on the PATH");
+        if (view.mostUpToDateMember() == null || installed.report().version().isEmpty()) {
+            return Finding.notChecked("this needs a running cluster, and the version of the etcd on the PATH");
         }
         new Preflight(installed, service.options().variables(), prober::databaseSize, observer.log())
                 .check(view, Decision.Verdict.JOIN);

@@ -4,6 +4,7 @@ import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;
@@ -48,7 +49,7 @@ final class Preflight {
             case JOIN -> {
                 checkNotOlderThanCluster(view);
                 checkNewMember(view);
-                if (installed.version().isPresent()) {
+                if (installedVersion().isPresent()) {
                     // An etcd on the PATH runs as the same user as this tool.
                     DataDirectory.checkWritable(
                             view.options().dataDir(), view.options().walDir());
@@ -56,6 +57,15 @@ final class Preflight {
             }
             case UPDATE_PEER_URL, EJECT, REPLACE, LEAVE, PROMOTE, DONE, WAIT, REFUSE -> {}
         }
+    }
+
+    /** An etcd that does not print its version may be a wrapper that works, so it does not prevent a start. */
+    private Optional<EtcdVersion> installedVersion() {
+        VersionReport report = installed.report();
+        report.problem()
+                .ifPresent(problem ->
+                        log.warn("skipping the checks of etcd's version and directories", problem.problem()));
+        return report.version();
     }
 
     private void checkNewMember(ClusterView view) {
@@ -68,7 +78,7 @@ final class Preflight {
     }
 
     private void checkSupported() {
-        Optional<EtcdVersion> version = installed.version();
+        Optional<EtcdVersion> version = installedVersion();
         if (version.isPresent() && version.get().isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
             throw refusal("the etcd on the PATH is " + version.get() + "; install etcd 3.4 or later");
         }
@@ -77,7 +87,7 @@ final class Preflight {
     /** One etcd 3.6 member in a 3.4 cluster crashes every 3.4 member, and they crash again on each restart. */
     private void checkNoVersionIsSkipped(ClusterView view) {
         oldestMember(view).ifPresent(oldest -> {
-            Optional<EtcdVersion> version = installed.version();
+            Optional<EtcdVersion> version = installedVersion();
             if (version.isPresent()
                     && oldest.nextSeries().isBefore(version.get().series())) {
                 throw mismatch(version.get(), oldest, "skipping a minor version can crash the other members");
@@ -90,7 +100,7 @@ final class Preflight {
             if (oldest.isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
                 throw refusal("the cluster has a member with etcd " + oldest + "; upgrade it to 3.4 or later");
             }
-            Optional<EtcdVersion> version = installed.version();
+            Optional<EtcdVersion> version = installedVersion();
             if (version.isPresent() && version.get().isBefore(oldest.series())) {
                 throw mismatch(version.get(), oldest, "an older etcd cannot join");
             }

@@ -11,6 +11,7 @@ import io.github.rollcall.etcdcluster.internal.drill.Workspace;
 import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.etcdcluster.internal.program.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -115,10 +116,10 @@ public final class RestoreDrill {
     }
 
     private static RestoreCommand commandFor(Backup backup, InstalledEtcd installed) {
-        EtcdVersion own = installed
-                .version()
-                .orElseThrow(() ->
-                        new RollcallException(ExitCode.CONFIG, "--verify-backup needs etcd on the PATH; install it"));
+        VersionReport report = installed.report();
+        EtcdVersion own = report.version().orElseThrow(() -> report.problem()
+                .orElseGet(() ->
+                        new RollcallException(ExitCode.CONFIG, "--verify-backup needs etcd on the PATH; install it")));
         Optional<EtcdVersion> writer = EtcdVersion.find(backup.etcdVersion());
         if (writer.isPresent() && own.isBefore(writer.get().series())) {
             throw new RollcallException(

@@ -3,13 +3,16 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcd.EtcdStatus;
+import io.github.rollcall.etcdcluster.internal.check.ProgramChecks;
 import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.SmallDisk;
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +149,48 @@ class PreflightTest extends ClusterScene {
 
         assertThatThrownBy(() -> RestoreCommand.find(new InstalledEtcd(variables)))
                 .hasMessageContaining("a restore needs " + needed);
+    }
+
+    @Test
+    void anEtcdWithoutAVersionIsReportedAndMayStart() throws IOException {
+        servingAt(B, 2);
+        Path etcd = Programs.write(folder.resolve("etcd"), "#!/bin/sh\nexit 3\n");
+
+        assertThat(InProcess.logOf(() -> check(Verdict.JOIN)))
+                .contains("skipping the checks of etcd", etcd + " exited with 3 and did not print its version");
+
+        ProgramChecks checks = new ProgramChecks(variables);
+        Finding atStart = checks.etcd(Finding.notChecked("there is no etcd"));
+        assertThat(atStart.result()).isEqualTo(Finding.Result.WARNING);
+        assertThat(atStart.detail()).contains(etcd + " exited with 3");
+        Finding inADrill = checks.etcd(Finding.failed(ExitCode.CONFIG, "there is no etcd", "install etcd"));
+        assertThat(inADrill.isFailed()).isTrue();
+        assertThat(inADrill.detail()).contains(etcd + " exited with 3");
+    }
+
+    @Test
+    void aMissingEtcdIsNoWarning() {
+        servingAt(B, 2);
+
+        assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).doesNotContain("skipping");
+    }
+
+    /** systemd does not restart the unit after exit code 78, so a slow disk must not look like a missing command. */
+    @Tag(Tier.SLOW)
+    @ParameterizedTest
+    @CsvSource({
+        "'#!/no/shell',   true,               78, cannot be run",
+        "'#!/bin/sh',     echo usage,         78, exited with 0 and did not print its version",
+        "'#!/bin/sh',     exec /bin/sleep 60, 75, did not print its version within 5 seconds"
+    })
+    void aBrokenRestoreCommandIsNotCalledMissing(String first, String second, int exit, String reason)
+            throws IOException {
+        Path etcdutl = Programs.write(folder.resolve("etcdutl"), first + "\n" + second + "\n");
+
+        assertThatThrownBy(() -> RestoreCommand.find(new InstalledEtcd(variables)))
+                .isInstanceOfSatisfying(
+                        RollcallException.class, e -> assertThat(e.exit()).isEqualTo(exit))
+                .hasMessageContainingAll("a restore needs etcdutl", etcdutl + " " + reason);
     }
 
     private void installAll(String etcd, String etcdutl, String etcdctl) throws IOException {

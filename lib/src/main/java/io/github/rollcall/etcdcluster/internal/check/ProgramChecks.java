@@ -5,6 +5,7 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.etcdcluster.internal.program.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Map;
@@ -24,8 +25,13 @@ public record ProgramChecks(Map<String, String> variables) {
      * @param ifMissing the finding if there is no etcd on the PATH
      */
     public Finding etcd(Finding ifMissing) {
-        return new InstalledEtcd(variables)
-                .version()
+        VersionReport report = new InstalledEtcd(variables).report();
+        if (report instanceof VersionReport.Unknown unknown) {
+            Finding broken = Finding.failed(
+                    unknown.reason().exit(), unknown.reason().problem(), "check that etcd --version works");
+            return ifMissing.isFailed() ? broken : broken.orWarning("a start would not check the version");
+        }
+        return report.version()
                 .map(version -> version.isBefore(EtcdVersion.OLDEST_SUPPORTED)
                         ? Finding.failed(
                                 ExitCode.CONFIG, "the etcd on the PATH is " + version, "install etcd 3.4 or later")

@@ -2,6 +2,8 @@ package io.github.rollcall.etcdcluster.internal.program;
 
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.DaemonThreads;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +29,7 @@ public final class InstalledEtcd {
     private static final Pattern VERSION_LINE = Pattern.compile("etcd(ctl|utl)? [Vv]ersion:.*");
 
     private final Map<String, String> variables;
-    private @Nullable CompletableFuture<Optional<EtcdVersion>> version;
+    private @Nullable CompletableFuture<VersionReport> report;
 
     public InstalledEtcd(Map<String, String> variables) {
         this.variables = variables;
@@ -34,23 +37,25 @@ public final class InstalledEtcd {
 
     /** Starts {@code etcd --version} in the background, so that it runs while AWS is called. */
     public void prefetchVersion() {
-        version = CompletableFuture.supplyAsync(
-                () -> versionOf("etcd", "--version"),
+        report = CompletableFuture.supplyAsync(
+                () -> reportOf("etcd", "--version"),
                 task -> new DaemonThreads("etcd-version").newThread(task).start());
     }
 
-    /** Returns the version of etcd, or empty if no etcd on the PATH reports one. */
-    public Optional<EtcdVersion> version() {
-        if (version == null || version.join().isEmpty()) {
-            // etcd may have been installed while this process was waiting.
-            version = CompletableFuture.completedFuture(versionOf("etcd", "--version"));
+    /** Returns what {@code etcd --version} reports. */
+    public VersionReport report() {
+        if (report == null || report.join().version().isEmpty()) {
+            // etcd may have been installed or repaired while this process was waiting.
+            report = CompletableFuture.completedFuture(reportOf("etcd", "--version"));
         }
-        return version.join();
+        return report.join();
     }
 
-    /** Runs a program on the PATH with one argument, and returns the version that it prints. */
-    public Optional<EtcdVersion> versionOf(String program, String argument) {
-        return command(program, List.of(argument)).flatMap(InstalledEtcd::readVersion);
+    /** Runs a program on the PATH with one argument that makes it print its version. */
+    VersionReport reportOf(String program, String argument) {
+        return command(program, List.of(argument))
+                .map(InstalledEtcd::readVersion)
+                .orElseGet(VersionReport.Missing::new);
     }
 
     /** Prepares a run of a program on the PATH. Returns empty if the program is not installed. */
@@ -76,27 +81,42 @@ public final class InstalledEtcd {
         return builder;
     }
 
-    private static Optional<EtcdVersion> readVersion(ProcessBuilder command) {
+    private static VersionReport readVersion(ProcessBuilder command) {
+        String file = command.command().get(0);
         try {
             Process process = command.redirectError(Redirect.DISCARD).start();
             try (InputStream output = process.getInputStream()) {
                 if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                    return Optional.empty();
+                    return unknown(
+                            ExitCode.TEMPORARY,
+                            file + " did not print its version within " + VERSION_TIMEOUT_SECONDS + " seconds");
                 }
                 byte[] text = output.readNBytes(Math.min(output.available(), LONGEST_VERSION_OUTPUT));
-                return new String(text, StandardCharsets.UTF_8)
-                        .lines()
-                        .filter(VERSION_LINE.asMatchPredicate())
-                        .findFirst()
-                        .flatMap(EtcdVersion::find);
+                return versionIn(new String(text, StandardCharsets.UTF_8))
+                        .<VersionReport>map(VersionReport.Known::new)
+                        .orElseGet(() -> unknown(
+                                ExitCode.CONFIG,
+                                file + " exited with " + process.exitValue() + " and did not print its version"));
             } finally {
                 process.destroyForcibly();
             }
-        } catch (IOException notExecutable) {
-            return Optional.empty();
+        } catch (IOException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            return unknown(ExitCode.CONFIG, file + " cannot be run: " + cause.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
+            return unknown(ExitCode.TEMPORARY, "interrupted while waiting for the version of " + file);
         }
+    }
+
+    private static Optional<EtcdVersion> versionIn(String output) {
+        return output.lines()
+                .filter(VERSION_LINE.asMatchPredicate())
+                .findFirst()
+                .flatMap(EtcdVersion::find);
+    }
+
+    private static VersionReport unknown(int exit, String reason) {
+        return new VersionReport.Unknown(new RollcallException(exit, reason));
     }
 }

@@ -2,8 +2,10 @@ package io.github.rollcall.etcdcluster.internal.program;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,13 +24,15 @@ public record RestoreCommand(String program, EtcdVersion version) {
      * Finds the program on the PATH. If etcd is on the PATH, the program must have the same minor version, because it writes the
      * files that this etcd has to read.
      *
-     * @throws RollcallException a configuration error if there is no such program
+     * @throws RollcallException a configuration error if there is no such program, or a temporary failure if one timed out
      */
     public static RestoreCommand find(InstalledEtcd installed) {
-        Optional<EtcdVersion> etcd = installed.version();
+        Optional<EtcdVersion> etcd = installed.report().version();
+        List<RollcallException> problems = new ArrayList<>();
         for (String program : List.of("etcdutl", "etcdctl")) {
-            Optional<RestoreCommand> found = installed
-                    .versionOf(program, "version")
+            VersionReport report = installed.reportOf(program, "version");
+            report.problem().ifPresent(problems::add);
+            Optional<RestoreCommand> found = report.version()
                     .filter(version -> etcd.isEmpty() || etcd.get().series().equals(version.series()))
                     .map(version -> new RestoreCommand(program, version))
                     .filter(RestoreCommand::canRestore);
@@ -38,7 +42,13 @@ public record RestoreCommand(String program, EtcdVersion version) {
         }
         String needed = etcd.map(version -> (version.isBefore(V3_5) ? "etcdctl " : "etcdutl ") + version.seriesName())
                 .orElse("etcdutl (or etcdctl for etcd 3.4)");
-        throw new RollcallException(ExitCode.CONFIG, "a restore needs " + needed + " on the PATH; install it");
+        boolean isTemporary = problems.stream().anyMatch(RollcallException::isTransient);
+        String reason = problems.isEmpty()
+                ? "install it"
+                : problems.stream().map(Throwable::getMessage).collect(Collectors.joining("; "));
+        throw new RollcallException(
+                isTemporary ? ExitCode.TEMPORARY : ExitCode.CONFIG,
+                "a restore needs " + needed + " on the PATH; " + reason);
     }
 
     private boolean canRestore() {
