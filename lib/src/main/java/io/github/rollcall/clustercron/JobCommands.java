@@ -89,6 +89,9 @@ public final class JobCommands {
                 .forEach(e -> log.error(e.getMessage() + "; the job's next run or 'clustercron forget' replaces it"));
         int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
         List<Job> jobs = listing.found();
+        if (format == ListFormat.TABLE && jobs.isEmpty() && exit == ExitCode.OK) {
+            log.warn("no job is recorded in " + store.name() + "; check that this is the store that the jobs use");
+        }
         Instant now = StoredJson.now();
         out.print(
                 switch (format) {

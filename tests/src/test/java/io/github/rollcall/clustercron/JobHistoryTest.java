@@ -24,10 +24,14 @@ class JobHistoryTest extends JobScene {
 
     @Test
     void jobsShowsTheLastRunAndKeepsTheLastSuccess() {
-        assertThat(control("jobs").exit()).as("without any job").isZero();
+        Run empty = control("jobs");
+        assertThat(empty.exit()).isZero();
+        assertThat(empty.err()).contains("no job is recorded in etcd");
+        assertThat(control("jobs", "--prometheus").err()).isEmpty();
         job("--job report", "true").run();
         Run healthy = control("jobs");
         assertThat(healthy.exit()).isZero();
+        assertThat(healthy.err()).isEmpty();
         assertThat(healthy.out())
                 .matches("JOB +LAST RUN +NODE +RESULT +LAST SUCCESS +STATE\nreport +%s +%s +exit 0 +%1$s +ok\n"
                         .formatted(TIME, master));
