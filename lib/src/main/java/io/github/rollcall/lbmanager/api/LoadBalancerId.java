@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager.api;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.internal.observe.DnsChangeLog;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * What a load balancer is known by: the part of its keys that all its members share. @param name of Route 53
@@ -50,6 +51,12 @@ public record LoadBalancerId(Kind kind, String region, String name) implements C
     /** Of Route 53 only: the domain name, in lower case and without a final dot. */
     public String domain() {
         return name.substring(name.indexOf('/') + 1);
+    }
+
+    /** Returns the same value in every JVM, unlike the hash code of an enum, so load balancers are always visited in one order. */
+    @Override
+    public int hashCode() {
+        return 31 * (31 * kind.ordinal() + Objects.hashCode(region)) + Objects.hashCode(name);
     }
 
     @Override

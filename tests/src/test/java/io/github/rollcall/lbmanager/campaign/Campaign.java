@@ -54,6 +54,7 @@ final class Campaign implements AutoCloseable {
     private final StrictAws aws;
     private final SimulatedEtcd etcd;
     private final ChangeRules.Policy policy;
+    private final Defect defect;
     private final List<Subject> subjects = new ArrayList<>();
     private final Map<LoadBalancerId, Set<String>> lastSeen = new HashMap<>();
     private final List<Replica> replicas = new ArrayList<>();
@@ -61,7 +62,8 @@ final class Campaign implements AutoCloseable {
     private int removals;
 
     /** Creates load balancers of each of the three types. A domain name gets at most 400 members. */
-    Campaign(long seed, int perType, int members) {
+    Campaign(long seed, int perType, int members, Defect defect) {
+        this.defect = defect;
         time = new Simulation(seed);
         random = time.random();
         aws = new StrictAws(time).lag(Duration.ZERO, Duration.ofSeconds(8));
@@ -113,7 +115,7 @@ final class Campaign implements AutoCloseable {
     }
 
     private Replica newReplica() {
-        return new Replica(time, etcd, aws, policy, this::checkRules);
+        return new Replica(time, etcd, aws, policy, defect, this::checkRules);
     }
 
     /** Runs after every change in AWS and of a record in etcd. Nothing else can break a rule. */
@@ -212,18 +214,31 @@ final class Campaign implements AutoCloseable {
                 .filter(any -> random.nextInt(4) > 0)
                 .orElseGet(() -> replicas.get(random.nextInt(replicas.size())));
         Duration length = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 8_000 : 40_000));
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(7)) {
             case 0 -> replace(victim, Replica::kill);
             case 1 -> replace(victim, Replica::stop);
             case 2 -> victim.partition(length);
             case 3 -> aws.throttle(StrictAws.ANY, length);
             case 4 -> aws.loseResponse(StrictAws.ANY, 1 + random.nextInt(3));
+            case 5 -> returnKeysUnseen(victim, length);
             default -> {
                 // A removal is pending when the partition begins.
                 aws.throttle("DeregisterTargets", length);
                 time.after(length, () -> victim.partition(Duration.ofSeconds(2)));
             }
         }
+    }
+
+    /** Keys are deleted, and return while their removal is throttled and the replica's watch is stalled. */
+    private void returnKeysUnseen(Replica victim, Duration length) {
+        Subject subject = subjects.get(random.nextInt(subjects.size()));
+        List<String> keys = List.copyOf(etcd.below(subject.folder()).keySet());
+        aws.throttle(StrictAws.ANY, length);
+        keys.forEach(etcd::delete);
+        time.after(Duration.ofSeconds(1), () -> {
+            victim.stallWatch(length.plusSeconds(30));
+            keys.forEach(etcd::put);
+        });
     }
 
     private void replace(Replica victim, Consumer<Replica> end) {

@@ -1,9 +1,11 @@
 package io.github.rollcall.lbmanager.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +14,18 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs two replicas against the strict AWS, with kill -9, etcd partitions, throttling, lost responses and reads that lag by up to
- * 8 seconds. {@code -Drollcall.seed=N} replays one seed.
+ * Runs two replicas against the strict AWS, with kill -9, etcd partitions, stalled watches, throttling, lost responses and reads
+ * that lag by up to 8 seconds. {@code -Drollcall.seed=N} replays one seed.
  */
 @Tag(Tier.SLOW)
 class LbManagerCampaignTest {
+    /** The number of seeds in the default run. */
+    private static final int SHORT_FORM = 20;
+
     private final List<String> figures = new ArrayList<>();
 
     /** The output of a run is discarded with lbmanager's log, so the figures are printed afterwards. */
@@ -33,9 +40,13 @@ class LbManagerCampaignTest {
     }
 
     private static void run(long seed, int perType, int members, Consumer<Campaign> script) {
+        run(seed, perType, members, Defect.NONE, script);
+    }
+
+    private static void run(long seed, int perType, int members, Defect defect, Consumer<Campaign> script) {
         InProcess.Recording discardedLog = new InProcess.Recording();
         try (discardedLog;
-                Campaign campaign = new Campaign(seed, perType, members)) {
+                Campaign campaign = new Campaign(seed, perType, members, defect)) {
             script.accept(campaign);
         } catch (AssertionError e) {
             throw new AssertionError("-Drollcall.seed=" + seed + ": " + e.getMessage(), e);
@@ -45,7 +56,7 @@ class LbManagerCampaignTest {
     /** With two members per load balancer, the last key is deleted often. */
     @Test
     void membersFollowTheirKeysUnderFaults() {
-        seeds(Tier.size(20, 500))
+        seeds(Tier.size(SHORT_FORM, 500))
                 .forEach(seed -> run(seed, 1, 2, campaign -> {
                     campaign.disturb(200);
                     campaign.recover();
@@ -86,16 +97,49 @@ class LbManagerCampaignTest {
         }));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "TRUSTS_ITS_WATCH,     was deregistered; its key exists",
+        "TRUSTS_LAGGING_READS, has a member that no record in etcd covers"
+    })
+    void theCampaignFindsADefect(Defect defect, String violation) {
+        assertThatThrownBy(() -> LongStream.range(0, SHORT_FORM)
+                        .forEach(seed -> run(seed, 1, 2, defect, campaign -> campaign.disturb(200))))
+                .hasMessageContaining(violation);
+    }
+
+    /** The order of {@code Set.of} and the hash code of an enum differ from one JVM to the next. */
     @Test
-    void aSeedReplaysItsRun() {
-        List<List<String>> traces = new ArrayList<>();
-        for (int i = 0; i < 2; i++) {
-            run(7, 1, 2, campaign -> {
-                campaign.disturb(100);
-                traces.add(campaign.trace());
-            });
+    void aSeedReplaysItsRunInAnotherJvm() {
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+
+        ToolRunner.Run other = ToolRunner.command(System.getProperty("java.home") + "/bin/java")
+                .args("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, Replay.class.getName())
+                .run();
+
+        assertThat(other.exit()).as("%s", other).isZero();
+        assertThat(other.out().lines().toList()).isNotEmpty().isEqualTo(Replay.trace());
+    }
+
+    /** Prints the requests of a few runs. */
+    static final class Replay {
+        private Replay() {}
+
+        public static void main(String[] args) {
+            trace().forEach(System.out::println);
         }
 
-        assertThat(traces.get(0)).isNotEmpty().isEqualTo(traces.get(1));
+        static List<String> trace() {
+            List<String> trace = new ArrayList<>();
+            for (int seed = 6; seed < 8; seed++) {
+                for (int perType : List.of(1, 3)) {
+                    run(seed, perType, 2 * perType, campaign -> {
+                        campaign.disturb(100);
+                        trace.addAll(campaign.trace());
+                    });
+                }
+            }
+            return trace;
+        }
     }
 }

@@ -23,9 +23,12 @@ import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -48,11 +51,13 @@ final class Replica implements ReconcileQueue.Scheduler {
     private final Simulation time;
     private final Simulation.Host host;
     private final SimulatedEtcd etcd;
+    private final Defect defect;
     private final Consumer<LoadBalancerId> checkRules;
     private final KeyIndex keys = new KeyIndex(SimulatedEtcd.PATH);
     private final ReconcileLoop loop;
     private final Activation activation;
     private int eventsSeen;
+    private long clockReadings;
     private boolean leads;
     private Duration leaseEnd = Duration.ZERO;
     private Duration reachableAt = Duration.ZERO;
@@ -63,9 +68,11 @@ final class Replica implements ReconcileQueue.Scheduler {
             SimulatedEtcd etcd,
             StrictAws aws,
             ChangeRules.Policy policy,
+            Defect defect,
             Consumer<LoadBalancerId> checkRules) {
         this.time = time;
         this.etcd = etcd;
+        this.defect = defect;
         this.checkRules = checkRules;
         host = time.host();
         LoadBalancerApis real = new LoadBalancerApis(aws.clients("lbmanager", 0), 10, () -> {});
@@ -75,7 +82,10 @@ final class Replica implements ReconcileQueue.Scheduler {
         Planner planner = new Planner(new ChangeRules(policy, 0, "100%", null, false), Optional.empty());
         LoadBalancerReconciler reconciler =
                 new LoadBalancerReconciler(keys, planner, () -> null, new Records(), apis, history, time::nanoTime);
-        loop = new ReconcileLoop(keys, reconciler, apis, history, 16, this, host, this::backoff);
+        InstantSource clock = defect == Defect.TRUSTS_LAGGING_READS
+                ? () -> host.instant().plus(Duration.ofMinutes(++clockReadings))
+                : host;
+        loop = new ReconcileLoop(keys, reconciler, apis, history, 16, this, clock, this::backoff);
         activation = new Activation(loop, this::catchUp, () -> request(() -> Map.copyOf(etcd.managed)), () -> {}, this);
         host.repeat("election", Duration.ofSeconds(1), () -> always(this::campaign));
         host.repeat("watch", Duration.ofMillis(250), () -> always(this::watch));
@@ -108,6 +118,11 @@ final class Replica implements ReconcileQueue.Scheduler {
     void partition(Duration length) {
         reachableAt = time.elapsed().plus(length);
         watchesAt = reachableAt.plusMillis(time.random().nextInt(20_000));
+    }
+
+    /** Delays the events of the watch. Other requests still work. */
+    void stallWatch(Duration length) {
+        watchesAt = Collections.max(List.of(watchesAt, time.elapsed().plus(length)));
     }
 
     private boolean hasCome(Duration moment) {
@@ -242,6 +257,9 @@ final class Replica implements ReconcileQueue.Scheduler {
 
         @Override
         public Map<String, Long> readKeys(String prefix) {
+            if (defect == Defect.TRUSTS_ITS_WATCH) {
+                return request(() -> etcd.below(prefix, eventsSeen));
+            }
             return request(() -> etcd.below(prefix).entrySet().stream()
                     .collect(Collectors.toMap(
                             Map.Entry::getKey, entry -> entry.getValue().revision())));

@@ -53,6 +53,14 @@ final class SimulatedEtcd {
         return keys.subMap(prefix, prefix + Character.MAX_VALUE);
     }
 
+    /** Returns the keys and their revisions as they were after the first events of the history. */
+    Map<String, Long> below(String prefix, int events) {
+        Map<String, Long> then = new TreeMap<>();
+        history.subList(0, events).forEach(event -> then.put(event.key(), event.revision()));
+        then.entrySet().removeIf(key -> !key.getKey().startsWith(prefix) || key.getValue() == PrefixWatcher.DELETED);
+        return then;
+    }
+
     Optional<Replica> leader() {
         return Optional.ofNullable(leader).filter(any -> time.elapsed().compareTo(leaseEnd) < 0);
     }
