@@ -92,6 +92,22 @@ class OperatorTest {
     }
 
     @Test
+    void whoIsMasterFailsWithoutARegion() {
+        ToolRunner.Run run = ToolRunner.tool(
+                        SCRIPTS.resolve("who-is-master.jsh").toString())
+                .aws(moto.url())
+                .env("AWS_REGION", null)
+                .env("AWS_DEFAULT_REGION", null)
+                .env("AWS_EC2_METADATA_DISABLED", "true")
+                .args("web")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).contains("who-is-master: ", "region");
+        assertThat(run.out()).isEmpty();
+    }
+
+    @Test
     void drainNodeTakesAnInstanceOutOfEverythingAndLeavesTheOthers() {
         List<String> ids = instances(2);
         String web = moto.classic();
