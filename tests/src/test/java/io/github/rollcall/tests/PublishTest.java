@@ -116,6 +116,27 @@ class PublishTest extends ElbPresenceScene {
                     .on(metadata)
                     .aws(aws.url())
                     .run());
+
+            assertTheShellRunsAScript(jbang, web);
         }
+    }
+
+    private void assertTheShellRunsAScript(ToolRunner jbang, String web) throws IOException {
+        Path script = Files.writeString(
+                folder.resolve("count.jsh"),
+                """
+                System.out.println(rc.members("elb/" + args[0]).size())
+                rc.members("elb/missing")
+                System.out.println("after the error")
+                """);
+
+        Run run = jbang.args("shell@" + CATALOG, script.toString(), web)
+                .on(metadata)
+                .aws(aws.url())
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.out()).isEqualTo("1\n");
+        assertThat(run.err()).contains("missing");
     }
 }
