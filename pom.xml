@@ -512,6 +512,8 @@
               <notimestamp>true</notimestamp>
               <doclint>all,-missing</doclint>
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+              <!-- JDK 17 crashes while it writes the "use" pages for the methods of a hidden class. -->
+              <use>false</use>
             </configuration>
             <executions>
               <execution>

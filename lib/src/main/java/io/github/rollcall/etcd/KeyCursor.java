@@ -18,7 +18,7 @@ public final class KeyCursor {
     /**
      * Returns the first key that is not less than {@code from} and is less than {@code end}.
      *
-     * @throws RollcallException if etcd cannot be read, or does not allow reading the whole range
+     * @throws io.github.rollcall.tool.RollcallException if etcd cannot be read, or does not allow reading the whole range
      */
     public Optional<String> first(String from, String end) {
         GetOption option = GetOption.builder()

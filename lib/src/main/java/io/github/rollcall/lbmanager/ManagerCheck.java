@@ -83,7 +83,7 @@ public final class ManagerCheck {
      * Checks {@code lbmanager announce}.
      *
      * @param text the key as it was given, with or without its member
-     * @throws RollcallException with the exit code for usage errors, if the key is malformed
+     * @throws io.github.rollcall.tool.RollcallException with the exit code for usage errors, if the key is malformed
      */
     public int announce(String text, ManagerOptions.Waits waits, LeaveOptions leave, HookOptions hooks) {
         return options.isRequested() ? check(text, waits, leave, hooks) : dryRun(text, leave, hooks);
