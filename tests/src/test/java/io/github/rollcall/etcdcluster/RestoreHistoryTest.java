@@ -73,6 +73,22 @@ class RestoreHistoryTest {
     }
 
     @Test
+    void aMemberThatJoinedAfterTheLastBackupPreventsARestore() {
+        Node joined;
+        try (Run watch = lab.tool(first, "--watch").start()) {
+            watch.says("backup: stored");
+            joined = lab.group.scale(2).get(0);
+            joined.start();
+            watch.says("backup: stored", 2);
+        }
+        lab.group.detach(joined);
+        lab.group.retire(first);
+        Node next = lab.group.scale(1).get(0);
+
+        assertExit(lab.tool(next, "--restore", "latest", "--wait", "0s").run(), 75, joined.id + " (");
+    }
+
+    @Test
     void onlyADeletedGroupIsContinuedUnderAnotherName() {
         String key = lab.writeAndBackUp("/data/a");
         try (RestoreLab renamed = lab.withSameStore(EtcdLab.of(1))) {

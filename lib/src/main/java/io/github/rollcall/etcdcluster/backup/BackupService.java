@@ -34,8 +34,9 @@ public final class BackupService {
      *
      * @param backups the usable backups since the cluster was founded or restored, newest first
      * @param isPolicyRecorded false if the next backup would record another retention policy
+     * @param recordedMembers the members that a restore would look for, or an empty list if the store names none
      */
-    public record Coverage(List<Backup> backups, boolean isPolicyRecorded) {}
+    public record Coverage(List<Backup> backups, boolean isPolicyRecorded, List<EtcdMember> recordedMembers) {}
 
     private final SnapshotTaker snapshots;
     private final BackupStore store;
@@ -174,7 +175,8 @@ public final class BackupService {
                         .flatMap(found -> found.backups().stream())
                         .sorted(History.DATA_ORDER.reversed())
                         .toList(),
-                retention.policy(recorded).equals(recorded));
+                retention.policy(recorded).equals(recorded),
+                history.map(found -> found.provenance().members()).orElse(List.of()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdMaintenance;
+import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
@@ -10,12 +11,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Takes a backup whenever the newest backup of the cluster's current history is older than the interval, so a founded or restored
- * cluster is backed up at once. The store is the record of the schedule, so a restart or a new coordinator neither skips nor repeats
- * a backup. One thread calls {@link #step}; any thread may read.
+ * cluster is backed up at once. A new member also causes a backup, because a restore looks only for the members that the store names.
+ * The store is the record of the schedule, so a restart or a new coordinator neither skips nor repeats a backup. One thread calls
+ * {@link #step}; any thread may read.
  */
 @NullMarked
 final class BackupSchedule {
@@ -45,6 +49,12 @@ final class BackupSchedule {
     private Optional<Long> takenAt = Optional.empty();
 
     private boolean isPolicyRecorded = true;
+
+    /** The peer URLs of the members that the store names. */
+    private Set<String> recordedPeers = Set.of();
+
+    /** The peer URLs at this process's last backup. It limits the rate if a backup cannot name every member. */
+    private Set<String> peersAtOwnBackup = Set.of();
 
     BackupSchedule(
             BackupService backups,
@@ -91,6 +101,7 @@ final class BackupSchedule {
         revision = Optional.of(report.revision());
         if (!isSame) {
             takenAt = Optional.empty();
+            peersAtOwnBackup = Set.of();
         }
         return !isSame;
     }
@@ -129,7 +140,27 @@ final class BackupSchedule {
         boolean hasRecent = newest().filter(
                         backup -> backup.time().plus(interval).isAfter(Instant.now()))
                 .isPresent();
-        return coordination.isCoordinator() && clusterId.isPresent() && !hasJustRun && !(hasRecent && isPolicyRecorded);
+        boolean isScheduled = !hasJustRun && !(hasRecent && isPolicyRecorded);
+        return coordination.isCoordinator() && clusterId.isPresent() && (isScheduled || hasUnrecordedMember());
+    }
+
+    private boolean hasUnrecordedMember() {
+        return startedPeers().stream()
+                .anyMatch(peer -> !recordedPeers.contains(peer) && !peersAtOwnBackup.contains(peer));
+    }
+
+    private Set<String> startedPeers() {
+        return local.health() instanceof Serving serving
+                ? peersOf(serving.members().stream()
+                        .filter(EtcdMember::hasStarted)
+                        .toList())
+                : Set.of();
+    }
+
+    private static Set<String> peersOf(List<EtcdMember> members) {
+        return members.stream()
+                .flatMap(member -> member.peerUrls().stream().limit(1))
+                .collect(Collectors.toSet());
     }
 
     private void list() {
@@ -137,6 +168,7 @@ final class BackupSchedule {
             BackupService.Coverage coverage = backups.coverage(local.url(), serving.members());
             stored = Optional.of(coverage.backups());
             isPolicyRecorded = coverage.isPolicyRecorded();
+            recordedPeers = peersOf(coverage.recordedMembers());
         } else {
             stored = Optional.of(backups.store().list());
         }
@@ -147,7 +179,9 @@ final class BackupSchedule {
     private boolean backUp() {
         return backingUp.attempt(() -> {
             long begunAt = System.nanoTime();
+            Set<String> peers = startedPeers();
             Backup backup = backups.take(List.of(local.url()));
+            peersAtOwnBackup = peers;
             takenAt = Optional.of(begunAt);
             isPolicyRecorded = true;
             stored = Optional.of(List.of(backup));
