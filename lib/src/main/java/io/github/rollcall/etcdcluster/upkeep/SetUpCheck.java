@@ -23,6 +23,7 @@ import io.github.rollcall.etcdcluster.backup.internal.check.StoreChecks;
 import io.github.rollcall.etcdcluster.backup.internal.check.StoreChecks.Use;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
 import io.github.rollcall.etcdcluster.internal.check.BackupAge;
+import io.github.rollcall.etcdcluster.internal.check.BackupSize;
 import io.github.rollcall.etcdcluster.internal.check.DiskCheck;
 import io.github.rollcall.etcdcluster.internal.check.GroupPermissions;
 import io.github.rollcall.etcdcluster.internal.check.MemberChecks;
@@ -134,7 +135,8 @@ public final class SetUpCheck {
         return Checklist.run(options, list -> {
             Fact<List<Backup>> listed =
                     new StoreChecks(store.orElseThrow()).addTo(list, AwsChecks.account(list, clients), Use.READ);
-            list.add("newest backup", listed, all -> BackupAge.of(all.stream().findFirst(), OLD, Instant.now()));
+            list.add("newest backup", listed, all -> newest(all.stream().findFirst(), OLD)
+                    .orWarning("it cannot be restored"));
         });
     }
 
@@ -148,10 +150,7 @@ public final class SetUpCheck {
             Fact<List<Backup>> listed =
                     new StoreChecks(store.orElseThrow()).addTo(list, AwsChecks.account(list, clients), Use.READ);
             Fact<Backup> backup = list.find(
-                    "backup",
-                    listed,
-                    all -> resolve(choice, Optional.ofNullable(cluster.group())),
-                    found -> Finding.ok(found.describe()));
+                    "backup", listed, all -> resolve(choice, Optional.ofNullable(cluster.group())), SetUpCheck::named);
             list.add(
                     "etcd command",
                     () -> programs.etcd(
@@ -247,12 +246,12 @@ public final class SetUpCheck {
                         "backup",
                         listed,
                         all -> Optional.of(resolve(named.key(), Optional.empty())),
-                        found -> Finding.ok(found.orElseThrow().describe()))
+                        found -> named(found.orElseThrow()))
                 : list.find(
                         "newest backup",
                         listed.and(nameOf(group), Listing::new),
                         this::latest,
-                        found -> BackupAge.of(found, OLD, Instant.now()));
+                        found -> newest(found, OLD));
         if (!restore.needsStore()) {
             list.report(
                     "restore",
@@ -331,11 +330,19 @@ public final class SetUpCheck {
                 .addTo(list, aws, backups.keepsAll() ? Use.UPLOAD : Use.UPLOAD_AND_DELETE);
         list.add("newest backup", listed.and(group, Listing::new), listing -> {
             try {
-                return BackupAge.of(latest(listing), old, Instant.now());
+                return newest(latest(listing), old).orWarning("--restore latest would fail");
             } catch (RollcallException e) {
                 return Finding.failed(e).orWarning("--restore latest would fail");
             }
         });
+    }
+
+    private static Finding named(Backup backup) {
+        return BackupSize.problem(backup).orElseGet(() -> Finding.ok(backup.describe()));
+    }
+
+    private static Finding newest(Optional<Backup> backup, Duration old) {
+        return backup.flatMap(BackupSize::problem).orElseGet(() -> BackupAge.of(backup, old, Instant.now()));
     }
 
     private Optional<Backup> latest(Listing listing) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Tests {@code --check} in every mode of etcd-aws-cluster. The tests share one cluster, because a check changes nothing. */
@@ -198,6 +199,28 @@ class SetUpCheckTest {
             assertThat(app.row("etcd root role").remedy()).contains("root role");
             assertThat(root.exit()).as("%s", root).isZero();
         }
+    }
+
+    @Test
+    void aBackupThatIsTooShortIsNotOk() {
+        backUp();
+        String key = s3.listObjectsV2(request -> request.bucket(bucket))
+                .contents()
+                .get(0)
+                .key();
+        var metadata = s3.headObject(request -> request.bucket(bucket).key(key)).metadata();
+        s3.putObject(request -> request.bucket(bucket).key(key).metadata(metadata), RequestBody.empty());
+
+        assertThat(List.of(
+                        CheckReport.of(check(store, "--restore=latest").run()).row("newest backup"),
+                        CheckReport.of(check(store, "--restore=" + key).run()).row("backup"),
+                        CheckReport.of(check(store, "--verify-backup=latest").run())
+                                .row("backup")))
+                .allMatch(row -> row.result().equals("failed") && row.detail().contains("is damaged"));
+        assertThat(CheckReport.of(check(store, "--list-backups").run())
+                        .row("newest backup")
+                        .result())
+                .isEqualTo("warning");
     }
 
     @Test
