@@ -99,8 +99,9 @@ final class JoinRules {
                 && voters > 1
                 && view.healthyVoters(cluster, m -> true) < ClusterView.quorum(voters + 1);
         if (risksQuorum) {
-            return new Wait("with one more member, the cluster would have no quorum until this node has started;"
-                    + " missing: " + view.missing(cluster));
+            String missing = view.missing(cluster);
+            return new Wait("with one more member, the cluster would have no quorum until this node has started; "
+                    + (missing.isEmpty() ? "some members respond but are not serving" : "missing: " + missing));
         }
         return PeerReach.require(
                 view, cluster, new Decision.Join("a cluster of " + members + " has a quorum", cluster));
