@@ -5,6 +5,8 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
 import io.github.rollcall.etcdcluster.internal.drill.TemporaryEtcd;
 import io.github.rollcall.etcdcluster.internal.drill.Workspace;
@@ -148,10 +150,13 @@ public final class RestoreDrill {
 
     private static Result serve(TemporaryEtcd etcd, Path snapshot, Backup backup) {
         try {
-            TemporaryEtcd.Contents contents = etcd.serve(snapshot);
+            TemporaryEtcd.Contents contents = etcd.serve(snapshot, DatabaseCheck.check(snapshot));
             return new Result(backup, contents.revision(), contents.keys());
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot verify the backup " + backup.key(), e);
+        } catch (DamagedDatabaseException e) {
+            throw new RollcallException(
+                    ExitCode.DATA, "the backup " + backup.key() + " is damaged: " + e.getMessage(), e);
         } catch (RollcallException e) {
             String verdict = e.exit() == ExitCode.DATA ? " is damaged: " : " was not verified: ";
             throw new RollcallException(e.exit(), "the backup " + backup.key() + verdict + e.getMessage(), e);

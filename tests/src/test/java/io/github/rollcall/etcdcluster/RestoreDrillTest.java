@@ -11,16 +11,20 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -102,6 +106,57 @@ class RestoreDrillTest {
         assertThat(crash.err()).contains("etcd cannot start from it", "bad lease");
         assertThat(full.exit()).as("%s", full).isEqualTo(75);
         assertThat(full.err()).contains("was not verified");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "exit 1,                                           75, was not verified",
+        "echo Error: file too large; exit 1,               75, was not verified",
+        "echo Error: snapshot file is corrupt; exit 1,     65, is damaged",
+        "exit 0,                                           78, 'etcd serves revision 1, but the backup has revision 7'"
+    })
+    void aFailedRestoreIsDamageOnlyIfTheCommandSaysSo(String action, int exit, String message) throws IOException {
+        String key = store(TestDatabase.of(7, 100));
+        for (String name : List.of("etcdutl", "etcdctl")) {
+            program(name, "[ \"$1\" != version ] || exec etcd --version\n" + action);
+        }
+
+        Run run = tool("--verify-backup", key)
+                .env("PATH", programs + ":" + EtcdLab.pathWithEtcd())
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.err()).contains(message);
+        assertThat(run.out()).isEmpty();
+    }
+
+    /** From 3.5.10 on, a restore raises the revision with an entry that etcd's metric counts as a key. */
+    @Test
+    void theKeysOfARestoredClusterAreCountedWithAuthentication() {
+        try (RestoreLab lab = new RestoreLab(EtcdLab.cluster(1))) {
+            EtcdLab.Node node = lab.group.nodes().get(0);
+            String key = lab.writeAndBackUp("/data/a");
+            node.loseDisk();
+            lab.start(List.of(node), "--restore", key);
+            int keys = node.etcd().all("/").size();
+            for (String command :
+                    List.of("user add root:secret", "role add root", "user grant-role root root", "auth enable")) {
+                ToolRunner.Run step = ToolRunner.command(
+                                Servers.program("etcd-client", "etcdctl"), "--endpoints", node.clientUrl())
+                        .args(command.split(" ", -1))
+                        .args("--dial-timeout=1m", "--command-timeout=1m")
+                        .run();
+                assertThat(step.exit()).as("%s", step).isZero();
+            }
+            Run backup = lab.tool(node, "--backup", "--endpoints", node.clientUrl())
+                    .env("ETCDCTL_USER", "root:secret")
+                    .run();
+
+            Run drill = lab.tool(node, "--verify-backup", backup.out().strip(), "--json")
+                    .run();
+
+            assertThat(drill.out()).as("%s%s", backup, drill).contains("\"keys\":" + keys + ",");
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.internal.drill;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseSummary;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.tool.ExitCode;
@@ -42,8 +43,11 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
 
     /** Failures with these messages are caused by the host, and say nothing about the backup. */
     private static final Pattern HOST_FAULT = Pattern.compile(
-            "no space left|quota exceeded|cannot allocate memory"
+            "no space left|quota exceeded|file too large|read-only file system|cannot allocate memory"
                     + "|out of memory|address already in use|permission denied|too many open files|unsupported|input/output error");
+
+    /** The snapshot has passed the checks of its digest and its structure, so only these messages are evidence of damage. */
+    private static final Pattern DAMAGE = Pattern.compile("panic|corrupt|checksum|sha256|invalid database|unmarshal");
 
     /** Exit codes above this one report a signal, such as that of the kernel's out-of-memory killer. */
     private static final int SIGNALLED = 128;
@@ -59,9 +63,10 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     /**
      * Restores the snapshot and starts etcd, which runs until the workspace is closed.
      *
+     * @param expected what the check of the snapshot found
      * @throws RollcallException with exit code 65 if the data is the reason for a failure
      */
-    public Contents serve(Path snapshot) throws IOException {
+    public Contents serve(Path snapshot, DatabaseSummary expected) throws IOException {
         Path data = workspace.file("data");
         String restore = command.program();
         // The peer URL only names the member. The port that etcd listens on is chosen by the kernel.
@@ -75,7 +80,7 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
                 "--initial-cluster=" + NAME + "=" + url(0),
                 "--initial-advertise-peer-urls=" + url(0),
                 "--initial-cluster-token=" + UUID.randomUUID());
-        int exit = workspace.await(restoring);
+        int exit = awaitRestore(restoring);
         if (exit != 0) {
             throw failure(restore + " cannot restore it", exit);
         }
@@ -88,13 +93,31 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--quota-backend-bytes=-1");
-        return awaitContents(etcd, client);
+        Contents served = awaitContents(etcd, client, expected);
+        if (served.revision() < expected.revision()) {
+            throw new RollcallException(
+                    ExitCode.CONFIG,
+                    "etcd serves revision %s, but the backup has revision %s; check the installation of %s"
+                            .formatted(served.revision(), expected.revision(), restore));
+        }
+        return served;
     }
 
-    private Contents awaitContents(Process etcd, URI client) throws IOException {
+    private int awaitRestore(Process restoring) throws IOException {
+        long start = shutdown.nanoTime();
+        while (restoring.isAlive()) {
+            if (shutdown.nanoTime() - start >= START_TIMEOUT.toNanos() || !shutdown.sleepUnlessStopped(POLL)) {
+                throw new RollcallException(
+                        ExitCode.TEMPORARY, command.program() + " did not finish: " + workspace.reason());
+            }
+        }
+        return workspace.await(restoring);
+    }
+
+    private Contents awaitContents(Process etcd, URI client, DatabaseSummary data) throws IOException {
         long start = shutdown.nanoTime();
         while (shutdown.nanoTime() - start < START_TIMEOUT.toNanos() && shutdown.sleepUnlessStopped(POLL)) {
-            Optional<Contents> contents = read(client);
+            Optional<Contents> contents = read(client, data);
             if (!etcd.isAlive()) {
                 throw failure("etcd cannot start from it", workspace.await(etcd));
             }
@@ -106,7 +129,7 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     }
 
     /** Returns empty while etcd is starting. */
-    private static Optional<Contents> read(URI client) {
+    private static Optional<Contents> read(URI client, DatabaseSummary data) {
         try {
             HttpReply reply = HttpCall.post(
                             client.resolve("/v3/kv/range"), REQUEST_TIMEOUT, COUNT_ALL.getBytes(StandardCharsets.UTF_8))
@@ -118,20 +141,20 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
                         range.has("count") ? range.get("count").getAsLong() : 0));
             }
             // A backup keeps its authentication. The metrics have both numbers and need no password.
-            return reply.text().contains("user name is empty") ? fromMetrics(client) : Optional.empty();
+            return reply.text().contains("user name is empty") ? fromMetrics(client, data) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Contents> fromMetrics(URI client) throws IOException {
+    private static Optional<Contents> fromMetrics(URI client, DatabaseSummary data) throws IOException {
         String metrics = HttpCall.get(client.resolve("/metrics"), REQUEST_TIMEOUT)
                 .sizeLimit(MAX_METRICS_BYTES)
                 .send()
                 .text();
         return Optional.of(new Contents(
                 metric(metrics, "etcd_debugging_mvcc_current_revision"),
-                metric(metrics, "etcd_debugging_mvcc_keys_total")));
+                metric(metrics, "etcd_debugging_mvcc_keys_total") - (data.hasBumpEntry() ? 1 : 0)));
     }
 
     private static long metric(String metrics, String name) {
@@ -151,10 +174,12 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
 
     private RollcallException failure(String problem, int exit) throws IOException {
         String reason = workspace.reason();
-        boolean isHostFault = exit > SIGNALLED
-                || HOST_FAULT.matcher(reason.toLowerCase(Locale.ROOT)).find();
+        String words = reason.toLowerCase(Locale.ROOT);
+        boolean isDamage = exit <= SIGNALLED
+                && !HOST_FAULT.matcher(words).find()
+                && DAMAGE.matcher(words).find();
         return new RollcallException(
-                isHostFault ? ExitCode.TEMPORARY : ExitCode.DATA, problem + " (exit code " + exit + "): " + reason);
+                isDamage ? ExitCode.DATA : ExitCode.TEMPORARY, problem + " (exit code " + exit + "): " + reason);
     }
 
     private static URI url(int port) {

@@ -31,6 +31,7 @@ public final class DatabaseCheck implements BoltTree.Visitor {
     private final Set<String> buckets = new HashSet<>();
     private final List<DatabaseSummary.Alarm> alarms = new ArrayList<>();
     private long revision = 1;
+    private boolean hasBumpEntry;
 
     /** The position in the record that is being checked. */
     private long cursor;
@@ -73,7 +74,7 @@ public final class DatabaseCheck implements BoltTree.Visitor {
                 throw new DamagedDatabaseException("it lacks etcd's bucket '" + required + "'");
             }
         }
-        return new DatabaseSummary(check.revision, List.copyOf(check.alarms));
+        return new DatabaseSummary(check.revision, List.copyOf(check.alarms), check.hasBumpEntry);
     }
 
     @Override
@@ -93,6 +94,7 @@ public final class DatabaseCheck implements BoltTree.Visitor {
                 throw new DamagedDatabaseException("the entry of revision " + own + " cannot be decoded");
             }
             revision = Math.max(revision, own);
+            hasBumpEntry |= length == 0;
         } else if (bucket.equals("alarm")) {
             // The key, which precedes the value, is the whole record.
             alarms.add(alarm(position - key.length, position));

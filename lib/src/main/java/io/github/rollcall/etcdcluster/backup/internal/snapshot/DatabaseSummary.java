@@ -8,9 +8,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param revision the revision with which etcd would start
  * @param alarms the alarms that were active, which a restored cluster inherits
+ * @param hasBumpEntry true if a restore has raised the revision with an empty entry, which is not a key
  */
 @NullMarked
-public record DatabaseSummary(long revision, List<Alarm> alarms) {
+public record DatabaseSummary(long revision, List<Alarm> alarms, boolean hasBumpEntry) {
     /**
      * An alarm of one member.
      *
