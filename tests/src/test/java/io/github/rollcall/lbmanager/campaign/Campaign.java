@@ -149,6 +149,15 @@ final class Campaign implements AutoCloseable {
         subjects.forEach(subject -> subject.candidates().forEach(member -> etcd.put(subject.folder() + member)));
     }
 
+    /** Writes all keys, and deletes them before etcd has confirmed the records that lbmanager writes for them. */
+    void announceBrieflyWhileResponsesAreLost() {
+        replicas.forEach(replica -> replica.loseRecordResponses(Duration.ofSeconds(20)));
+        announceAll();
+        time.sleep(Duration.ofSeconds(10));
+        assertThat(etcd.managed).hasSameSizeAs(subjects);
+        withdrawAll();
+    }
+
     /** Deletes all keys at once. */
     void withdrawAll() {
         List.copyOf(etcd.keys.keySet()).forEach(etcd::delete);
@@ -214,13 +223,14 @@ final class Campaign implements AutoCloseable {
                 .filter(any -> random.nextInt(4) > 0)
                 .orElseGet(() -> replicas.get(random.nextInt(replicas.size())));
         Duration length = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 8_000 : 40_000));
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(8)) {
             case 0 -> replace(victim, Replica::kill);
             case 1 -> replace(victim, Replica::stop);
             case 2 -> victim.partition(length);
             case 3 -> aws.throttle(StrictAws.ANY, length);
             case 4 -> aws.loseResponse(StrictAws.ANY, 1 + random.nextInt(3));
             case 5 -> returnKeysUnseen(victim, length);
+            case 6 -> victim.loseRecordResponses(length);
             default -> {
                 // A removal is pending when the partition begins.
                 aws.throttle("DeregisterTargets", length);

@@ -65,6 +65,15 @@ class LbManagerCampaignTest {
     }
 
     @Test
+    void aRecordWhoseCreationWasNotConfirmedIsDeleted() {
+        run(0, 1, 2, campaign -> {
+            campaign.recover();
+            campaign.announceBrieflyWhileResponsesAreLost();
+            campaign.recover();
+        });
+    }
+
+    @Test
     void aFleetJoinsAndLeavesAtOnce() {
         seeds(2).forEach(seed -> run(seed, Tier.size(1, 10), 1_000, campaign -> {
             campaign.announceAll();

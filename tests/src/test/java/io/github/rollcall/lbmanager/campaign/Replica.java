@@ -62,6 +62,7 @@ final class Replica implements ReconcileQueue.Scheduler {
     private Duration leaseEnd = Duration.ZERO;
     private Duration reachableAt = Duration.ZERO;
     private Duration watchesAt = Duration.ZERO;
+    private Duration recordsConfirmedAt = Duration.ZERO;
 
     Replica(
             Simulation time,
@@ -123,6 +124,11 @@ final class Replica implements ReconcileQueue.Scheduler {
     /** Delays the events of the watch. Other requests still work. */
     void stallWatch(Duration length) {
         watchesAt = Collections.max(List.of(watchesAt, time.elapsed().plus(length)));
+    }
+
+    /** For this long, etcd applies the changes of lbmanager's records, but its responses do not arrive. */
+    void loseRecordResponses(Duration length) {
+        recordsConfirmedAt = time.elapsed().plus(length);
     }
 
     private boolean hasCome(Duration moment) {
@@ -241,18 +247,22 @@ final class Replica implements ReconcileQueue.Scheduler {
 
         @Override
         public void saveOwned(LoadBalancerId balancer, Set<Member> members) {
-            write(() -> {
-                etcd.managed.put(balancer, Set.copyOf(members));
-                checkRules.accept(balancer);
-            });
+            writeRecord(balancer, () -> etcd.managed.put(balancer, Set.copyOf(members)));
         }
 
         @Override
         public void removeManaged(LoadBalancerId balancer) {
+            writeRecord(balancer, () -> etcd.managed.remove(balancer));
+        }
+
+        private void writeRecord(LoadBalancerId balancer, Runnable change) {
             write(() -> {
-                etcd.managed.remove(balancer);
+                change.run();
                 checkRules.accept(balancer);
             });
+            if (!hasCome(recordsConfirmedAt)) {
+                throw new RollcallException(ExitCode.UNAVAILABLE, "etcd timed out");
+            }
         }
 
         @Override

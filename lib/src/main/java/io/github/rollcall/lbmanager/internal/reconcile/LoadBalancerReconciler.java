@@ -94,10 +94,15 @@ public final class LoadBalancerReconciler {
         state.keysRead(desired);
         LoadBalancerSnapshot snapshot = state.snapshot();
         if (!snapshot.isManaged() && desired.members().isEmpty()) {
-            return DONE;
+            return state.isRecordInDoubt() ? release(state, "no keys") : DONE;
         }
         if (!(snapshot.observation() instanceof Observation.Members actual)) {
             return withoutMembers(state, snapshot.observation(), desired);
+        }
+        if (state.isRecordInDoubt() && !desired.members().isEmpty()) {
+            // A member that is registered without a record would never be removed after a change of the leader.
+            saveRecord(state, snapshot.owned());
+            return CONTINUE;
         }
         Planner.Situation situation =
                 new Planner.Situation(snapshot, actual, desired, hold.get(), nanoTime.getAsLong());
@@ -122,9 +127,16 @@ public final class LoadBalancerReconciler {
     }
 
     private Optional<Duration> release(LoadBalancerState state, String reason) {
+        state.recordChangeStarted();
         store.removeManaged(state.id());
         state.released(reason);
         return CONTINUE;
+    }
+
+    private void saveRecord(LoadBalancerState state, Set<Member> owned) {
+        state.recordChangeStarted();
+        store.saveOwned(state.id(), owned);
+        state.recorded(owned);
     }
 
     /** Applies one step. Each method returns the delay until the next step. */
@@ -150,8 +162,7 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> disown(Set<Member> stillOwned) {
-            store.saveOwned(id, stillOwned);
-            state.recorded(stillOwned);
+            saveRecord(state, stillOwned);
             return CONTINUE;
         }
 
@@ -304,9 +315,7 @@ public final class LoadBalancerReconciler {
         private void own(Set<Member> members) {
             if (planner.rules().policy() == ChangeRules.Policy.OWNED
                     && !before.owned().containsAll(members)) {
-                Set<Member> owned = Sets.union(before.owned(), members);
-                store.saveOwned(id, owned);
-                state.recorded(owned);
+                saveRecord(state, Sets.union(before.owned(), members));
             }
         }
 

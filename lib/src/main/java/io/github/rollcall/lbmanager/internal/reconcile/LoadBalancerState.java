@@ -70,6 +70,9 @@ public final class LoadBalancerState {
     /** A change has been sent, and AWS has not confirmed it. */
     private boolean isChanging;
 
+    /** A change of the record has been sent, and etcd has not confirmed it. */
+    private boolean isRecordInDoubt;
+
     public LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
         this.clock = clock;
@@ -177,6 +180,7 @@ public final class LoadBalancerState {
     synchronized void takenOver(Optional<Set<Member>> record) {
         management = record.isPresent() ? Management.MANAGED : Management.UNMANAGED;
         owned = record.orElse(Set.of());
+        isRecordInDoubt = false;
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
         assume(new Observation.Unread());
@@ -190,10 +194,21 @@ public final class LoadBalancerState {
         isProvisional = true;
     }
 
+    /** The record is about to be changed or deleted. If that fails, etcd may still have applied it. */
+    synchronized void recordChangeStarted() {
+        isRecordInDoubt = true;
+    }
+
+    /** Returns true if etcd's record may differ from the one in the snapshot. */
+    synchronized boolean isRecordInDoubt() {
+        return isRecordInDoubt;
+    }
+
     /** etcd now has a record of the load balancer with these owned members. */
     synchronized void recorded(Set<Member> members) {
         management = management == Management.UNMANAGED ? Management.MANAGED : management;
         owned = Set.copyOf(members);
+        isRecordInDoubt = false;
     }
 
     /** A step begins. This must precede reading the keys and the snapshot for that step. */
@@ -218,6 +233,7 @@ public final class LoadBalancerState {
     synchronized void released(String reason) {
         management = Management.UNMANAGED;
         owned = Set.of();
+        isRecordInDoubt = false;
         log.info("no longer managed: " + reason);
     }
 

@@ -222,7 +222,8 @@ public final class ReconcileLoop {
 
     /** Returns true if there is nothing to do for a load balancer. Only an active loop knows which ones are managed. */
     private boolean isReleased(LoadBalancerState state) {
-        return !desired.hasKeys(state.id()) && !(isActive() && state.snapshot().isManaged());
+        return !desired.hasKeys(state.id())
+                && !(isActive() && (state.snapshot().isManaged() || state.isRecordInDoubt()));
     }
 
     /** The state is kept for a while, because a new read could list a member that has left as registered. */
