@@ -174,6 +174,24 @@ class SetUpCheckTest {
         assertThat(allWrites.row("store delete").result()).isEqualTo("failed");
     }
 
+    @Test
+    void aDeletionThatCannotBeConfirmedIsNotOk() {
+        try (S3Proxy proxy = S3Proxy.before(Moto.shared())) {
+            String readOfProbe = "GET .*/\\.rollcall-check-.*";
+            proxy.on(readOfProbe, S3Proxy.Fault.NONE);
+            proxy.on(
+                    readOfProbe,
+                    Collections.nCopies(30, S3Proxy.Fault.LOSE_REQUEST).toArray(S3Proxy.Fault[]::new));
+
+            CheckReport report = CheckReport.of(check("--backup", store, "--endpoints=" + node.clientUrl())
+                    .aws(proxy.url())
+                    .run());
+
+            assertThat(report.row("store read").result()).isEqualTo("ok");
+            assertThat(report.row("store delete").result()).isEqualTo("not checked");
+        }
+    }
+
     private CheckReport backUpBehindWebPage(String requests) {
         try (S3Proxy proxy = S3Proxy.before(Moto.shared())) {
             proxy.on(requests, Collections.nCopies(30, S3Proxy.Fault.WEB_PAGE).toArray(S3Proxy.Fault[]::new));

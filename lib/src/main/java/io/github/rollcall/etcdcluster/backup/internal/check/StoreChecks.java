@@ -38,6 +38,13 @@ public final class StoreChecks {
     /** Whether a probe object and a probe upload could be removed again. */
     private record Removal(Finding delete, Finding abort) {}
 
+    /** What a read shows after the probe has been deleted. */
+    private enum ProbeState {
+        ABSENT,
+        PRESENT,
+        UNKNOWN
+    }
+
     private final BackupStore store;
     private final S3Bucket bucket;
     private final String prefix;
@@ -75,16 +82,16 @@ public final class StoreChecks {
     private Optional<Finding> addWriteRows(Checklist rows, Use use) {
         Removal removal = new Removal(delete(), abort());
         RoundTrip trip = roundTrip(removal, use);
-        boolean isLeftBehind = trip.read().isPresent() && probeExists();
+        ProbeState afterwards = trip.read().isPresent() ? probeState() : ProbeState.ABSENT;
         // A proxy can respond to a deletion with a page of its own, which the SDK accepts as a success.
-        boolean isDoubtful = isLeftBehind || trip.write().exit() == ExitCode.UNAVAILABLE;
+        boolean isDoubtful = afterwards != ProbeState.ABSENT || trip.write().exit() == ExitCode.UNAVAILABLE;
         if (use == Use.RESTORE) {
             rows.report("store write", trip.write().orWarning("a restore would not be recorded in the store"));
         } else {
             rows.report("store write", trip.write());
             rows.report("store abort upload", isDoubtful ? unconfirmed(removal.abort()) : removal.abort());
         }
-        if (isLeftBehind) {
+        if (afterwards == ProbeState.PRESENT) {
             Finding left = Finding.failed(
                     ExitCode.UNAVAILABLE,
                     "the probe " + probe + " still exists after its deletion was confirmed",
@@ -104,12 +111,12 @@ public final class StoreChecks {
                 : removal;
     }
 
-    /** Returns false if the probe cannot be read. Without s3:ListBucket, S3 denies reading an object that does not exist. */
-    private boolean probeExists() {
+    private ProbeState probeState() {
         try {
-            return bucket.read(probe).isPresent();
+            return bucket.read(probe).isPresent() ? ProbeState.PRESENT : ProbeState.ABSENT;
         } catch (RollcallException e) {
-            return false;
+            // Without s3:ListBucket, S3 denies reading an object that does not exist.
+            return e.exit() == ExitCode.REFUSED ? ProbeState.ABSENT : ProbeState.UNKNOWN;
         }
     }
 
