@@ -190,6 +190,15 @@ class JoinRulesTest extends ClusterScene {
     // --- whether there is room
 
     @Test
+    void aMemberThatRespondsWithoutALeaderIsNotCalledMissing() {
+        group(A, B, C, D);
+        othersServe(started(4, D));
+        leaderlessAt(D, 4);
+
+        waits("until this node has started; some members respond but are not serving");
+    }
+
+    @Test
     void aLearnerNeverCostsAQuorum() {
         group(A, B, C, D);
         othersServe(started(4, D));

@@ -130,6 +130,24 @@ class RestoreDrillTest {
         assertThat(run.out()).isEmpty();
     }
 
+    @Test
+    void aRestoreCommandThatHangsCanBeStopped() throws IOException {
+        String key = store(TestDatabase.of(7, 100));
+        Path started = programs.resolve("started");
+        for (String name : List.of("etcdutl", "etcdctl")) {
+            program(name, "[ \"$1\" != version ] || exec etcd --version\ntouch " + started + "; exec sleep 600");
+        }
+        try (Run run = tool("--verify-backup", key)
+                .env("PATH", programs + ":" + EtcdLab.pathWithEtcd())
+                .start()) {
+            await().until(() -> Files.exists(started));
+
+            assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(75);
+            assertThat(run.out()).isEmpty();
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
     /** From 3.5.10 on, a restore raises the revision with an entry that etcd's metric counts as a key. */
     @Test
     void theKeysOfARestoredClusterAreCountedWithAuthentication() {
