@@ -1,8 +1,8 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 // Shows clustercron's master of each classic load balancer. Usage: who-is-master.jsh LOAD_BALANCER...
 //JAVA 17+
-//DEPS io.github.rollcall:rollcall-parent:0.4.0@pom
-//DEPS io.github.rollcall:rollcall-all:0.4.0
+//DEPS io.github.rollcall:rollcall-parent:0.5.0@pom
+//DEPS io.github.rollcall:rollcall-all:0.5.0
 
 import io.github.rollcall.aws.AwsOptions
 import io.github.rollcall.script.*
