@@ -10,7 +10,8 @@ import java.nio.file.Path;
 public enum Release {
     V0_1_0("0.1.0", "92bd474"),
     V0_2_0("0.2.0", "1c1189c9"),
-    V0_3_0("0.3.0", "8a42be63");
+    V0_3_0("0.3.0", "8a42be63"),
+    V0_4_0("0.4.0", "ade9cbc5");
 
     private final String version;
     private final String commit;
@@ -47,6 +48,25 @@ public enum Release {
                 .exit();
         assumeTrue(exit == 0, "this copy has no git history with commit " + commit + " (" + version + ")");
         return commit;
+    }
+
+    /**
+     * Returns the command that starts a tool of this release, with the release's own script and library. Skips the calling test in a
+     * copy without git history.
+     *
+     * @param scriptClass the script's class, such as {@code ElbPresence}
+     */
+    public ToolRunner tool(String scriptClass) {
+        return ReleasedTools.command(this, scriptClass);
+    }
+
+    /** Returns the text of a file in this release. Skips the calling test in a copy without git history. */
+    public String file(String path) {
+        ToolRunner.Run run = ToolRunner.command(
+                        "git", "-C", ToolRunner.root().toString(), "show", commit() + ":" + path)
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        return run.out();
     }
 
     /** Writes this release's files into a folder. Skips the calling test in a copy without git history. */

@@ -1,12 +1,11 @@
 package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.IamProxy;
-import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
@@ -173,20 +172,7 @@ class RestoreHistoryTest {
 
     @Test
     void version030ListsAndRestoresNewBackups() throws IOException {
-        Path jar = Servers.repository().resolve("io/github/rollcall/rollcall/0.3.0/rollcall-0.3.0.jar");
-        var script = ToolRunner.command(
-                        "git", "-C", ToolRunner.root().toString(), "show", "8a42be63:scripts/EtcdAwsCluster.java")
-                .run();
-        assumeTrue(Files.exists(jar) && script.exit() == 0, "release 0.3.0 is not available");
-        InProcess.compile(List.of(Files.writeString(folder.resolve("EtcdAwsCluster.java"), script.out())), folder);
-        String classPath = folder + ":" + jar + ":"
-                + System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        ToolRunner release = ToolRunner.command(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                "EtcdAwsCluster");
+        ToolRunner release = Release.V0_3_0.tool("EtcdAwsCluster");
 
         lab.writeAndBackUp("/data/a");
         Node second = lab.loseEverything(1).get(0);

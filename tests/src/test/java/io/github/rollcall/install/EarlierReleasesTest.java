@@ -38,7 +38,7 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63"})
+    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63", "0.4.0, ade9cbc5"})
     void thePinnedLibraryIsBuiltOnceFromItsCommit(String version, String commit) throws IOException {
         Path tool = fileAt(commit, "scripts/ClusterCron.java", folder);
         Path operatorScript = fileAt(commit, "examples/operator/drain-node.java", folder);

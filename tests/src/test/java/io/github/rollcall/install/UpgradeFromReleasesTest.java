@@ -71,7 +71,7 @@ class UpgradeFromReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63"})
+    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63", "0.4.0, ade9cbc5"})
     void removalAndUpgradeLeaveNothingBehind(String release, String commit) throws IOException {
         installWithRelease(commit, "one", "two");
         Path oldLauncher = Programs.copy(bin().resolve("two"), folder.resolve("old-two"));
