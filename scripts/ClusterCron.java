@@ -68,7 +68,7 @@ class ClusterCron extends Tool {
     private CronOptions job;
 
     @Mixin
-    private StoreOptions store;
+    private StoreOptions.WithS3 store;
 
     @Option(
             names = {"-s", "--syslog"},
@@ -238,7 +238,7 @@ class ClusterCron extends Tool {
 
     abstract static class Subcommand extends Tool {
         @Mixin
-        private StoreOptions store;
+        private StoreOptions.WithS3 store;
 
         @Mixin
         private AwsOptions aws;

@@ -1,9 +1,10 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
 import io.github.rollcall.clustercron.internal.s3.S3JobStore;
-import io.github.rollcall.clustercron.internal.s3.S3Location;
+import io.github.rollcall.clustercron.internal.s3.S3StoreSettings;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
@@ -27,19 +28,26 @@ public final class JobStorage implements AutoCloseable {
 
     private final Source source;
     private final String value;
+    private final S3Options options;
     private final Supplier<EtcdConnection> connector;
     private final Supplier<AwsClients> aws;
     private @Nullable EtcdConnection connection;
 
-    JobStorage(Source source, String value, Supplier<EtcdConnection> connector, Supplier<AwsClients> aws) {
+    JobStorage(
+            Source source,
+            String value,
+            S3Options options,
+            Supplier<EtcdConnection> connector,
+            Supplier<AwsClients> aws) {
         this.source = source;
         this.value = value.strip();
+        this.options = options;
         this.connector = connector;
         this.aws = aws;
     }
 
     static JobStorage inEtcd(Supplier<EtcdConnection> connector) {
-        return new JobStorage(Source.VARIABLE, "etcd", connector, () -> {
+        return new JobStorage(Source.VARIABLE, "etcd", new S3Options(), connector, () -> {
             throw new IllegalStateException("etcd needs no AWS client");
         });
     }
@@ -47,12 +55,14 @@ public final class JobStorage implements AutoCloseable {
     /** Rejects options that do not fit this store. Every node does this, although only the master opens the store. */
     void checkUseBy(CronOptions job) {
         if (job.usesStore()) {
-            Optional<S3Location> location = s3();
+            Optional<S3StoreSettings> location = s3();
             if (location.isPresent() && job.noOverlap) {
                 throw location.get().noLocks();
             }
         } else if (isSetByOption()) {
             throw new RollcallException(ExitCode.USAGE, "--store requires --job or --slot");
+        } else {
+            options.checkUnusedWithout("--job or --slot");
         }
     }
 
@@ -65,14 +75,16 @@ public final class JobStorage implements AutoCloseable {
      *
      * @throws RollcallException with {@link ExitCode#USAGE} if the option or the variable is malformed
      */
-    Optional<S3Location> s3() {
-        return value.equals("etcd") || (value.isEmpty() && !isSetByOption())
-                ? Optional.empty()
-                : Optional.of(S3Location.parse(isSetByOption() ? "--store" : StoreOptions.VARIABLE, value));
+    Optional<S3StoreSettings> s3() {
+        if (value.equals("etcd") || (value.isEmpty() && !isSetByOption())) {
+            options.checkUnusedWithout("--store s3://BUCKET/PREFIX");
+            return Optional.empty();
+        }
+        return Optional.of(S3StoreSettings.parse(isSetByOption() ? "--store" : StoreOptions.VARIABLE, value, options));
     }
 
     JobStore open() {
-        Optional<S3Location> location = s3();
+        Optional<S3StoreSettings> location = s3();
         return location.isPresent() ? new S3JobStore(aws.get(), location.get()) : new EtcdJobStore(etcd());
     }
 

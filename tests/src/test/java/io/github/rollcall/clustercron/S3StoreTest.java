@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.ClusterJobs;
 import io.github.rollcall.clustercron.internal.history.Expectation;
 import io.github.rollcall.clustercron.internal.history.JobState;
@@ -11,7 +12,7 @@ import io.github.rollcall.clustercron.internal.history.JobStatus;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.s3.S3JobStore;
-import io.github.rollcall.clustercron.internal.s3.S3Location;
+import io.github.rollcall.clustercron.internal.s3.S3StoreSettings;
 import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.clustercron.internal.slot.SlotLength;
 import io.github.rollcall.clustercron.internal.store.JobStore;
@@ -46,7 +47,7 @@ class S3StoreTest extends StoreContract {
 
     private final S3Proxy proxy = S3Proxy.before(Moto.shared());
     private final String bucket = Moto.name("jobs");
-    private final JobStore store = new S3JobStore(aws(), S3Location.parse("--store", name()));
+    private final JobStore store = new S3JobStore(aws(), S3StoreSettings.parse("--store", name(), new S3Options()));
 
     S3StoreTest() {
         S3.createBucket(request -> request.bucket(bucket));
@@ -136,7 +137,7 @@ class S3StoreTest extends StoreContract {
                     new AwsClients.Settings(Moto.REGION, dying.url(), Duration.ofSeconds(30), 0),
                     new InstanceMetadataClient(System.getenv()),
                     Map.of());
-            JobStore.Recorder dead = new S3JobStore(aws, S3Location.parse("--store", name()))
+            JobStore.Recorder dead = new S3JobStore(aws, S3StoreSettings.parse("--store", name(), new S3Options()))
                     .recorder(RunIdentity.create("report", "i-1"), Optional.of(over), PLAIN);
             dead.recordStart();
             dead.recordEnd(SUCCESS, StoreRetry.within(Duration.ZERO, Shutdown.byCode()));

@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron.internal;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.clustercron.internal.election.ElectionResult;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.Elected;
@@ -13,7 +14,7 @@ import io.github.rollcall.clustercron.internal.history.Job;
 import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.s3.S3JobStore;
-import io.github.rollcall.clustercron.internal.s3.S3Location;
+import io.github.rollcall.clustercron.internal.s3.S3StoreSettings;
 import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.clustercron.internal.slot.SlotLength;
 import io.github.rollcall.clustercron.internal.store.CoordinatedRun;
@@ -159,8 +160,8 @@ public final class ClusterJobs {
         if (name.equals("etcd")) {
             return () -> new EtcdJobStore(etcd.get());
         }
-        S3Location location = S3Location.parse("the store", name);
-        return () -> new S3JobStore(aws.get(), location);
+        S3StoreSettings settings = S3StoreSettings.parse("the store", name, new S3Options());
+        return () -> new S3JobStore(aws.get(), settings);
     }
 
     private static Fleet fleet(String text) {

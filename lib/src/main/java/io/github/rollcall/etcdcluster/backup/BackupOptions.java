@@ -2,6 +2,9 @@ package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
+import io.github.rollcall.aws.internal.s3.PrefixGuard;
+import io.github.rollcall.aws.internal.s3.S3Location;
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say where backups are stored and how many are kept. Add them to a command with {@code @Mixin}. */
@@ -35,17 +39,8 @@ public final class BackupOptions extends OptionGroup {
             description = "Where backups are stored: s3://BUCKET/PREFIX (default: ROLLCALL_BACKUP_URL).")
     private @Nullable String url;
 
-    @Option(names = "--literal-prefix", description = "Accept a backup URL whose prefix looks like a mistake.")
-    private boolean isLiteral;
-
-    @Option(
-            names = "--kms-key",
-            paramLabel = "KEY",
-            description = "Encrypt backups with this KMS key ID, ARN or alias (default: S3-managed keys).")
-    private @Nullable String kmsKey;
-
-    @Option(names = "--no-sse", description = "Do not request server-side encryption; the bucket's default applies.")
-    private boolean noSse;
+    @Mixin
+    private final S3Options s3 = new S3Options();
 
     @Option(
             names = "--backup-temp-dir",
@@ -84,13 +79,10 @@ public final class BackupOptions extends OptionGroup {
         check(keepHourly == null || keepHourly >= 0, "--keep-hourly is " + keepHourly + ": expected 0 or more");
         check(keepDaily == null || keepDaily >= 0, "--keep-daily is " + keepDaily + ": expected 0 or more");
         check(keepWeekly == null || keepWeekly >= 0, "--keep-weekly is " + keepWeekly + ": expected 0 or more");
-        check(
-                kmsKey == null || kmsKey.matches("[A-Za-z0-9:/_-]{1,2048}"),
-                "--kms-key is not valid: expected a key ID, an ARN or alias/NAME");
         Optional<String> configured = Optional.ofNullable(url).or(() -> variable(URL_VARIABLE));
-        check(configured.isPresent() || kmsKey == null, "--kms-key requires --backup-url");
-        check(configured.isPresent() || !noSse, "--no-sse requires --backup-url");
-        check(kmsKey == null || !noSse, "--kms-key and --no-sse cannot be used together");
+        if (configured.isEmpty()) {
+            s3.checkUnusedWithout("--backup-url");
+        }
         return configured.map(text -> open(clients, text));
     }
 
@@ -132,16 +124,10 @@ public final class BackupOptions extends OptionGroup {
 
     private BackupStore open(AwsClients clients, String text) {
         String source = url != null ? "--backup-url" : URL_VARIABLE;
-        BackupLocation location = BackupLocation.parse(text, source);
-        PrefixGuard guard = isLiteral ? PrefixGuard.none() : PrefixGuard.of(location, source);
-        return S3BackupStore.open(clients, location, encryption(), guard);
-    }
-
-    private Encryption encryption() {
-        if (kmsKey != null) {
-            return new Encryption.Kms(kmsKey);
-        }
-        return noSse ? new Encryption.BucketDefault() : new Encryption.S3Managed();
+        S3Location location = S3Location.parse(text, source);
+        Encryption encryption = s3.encryption().orElseGet(Encryption.S3Managed::new);
+        return S3BackupStore.open(
+                clients, location, encryption, s3.guard(location, source, PrefixGuard.Content.BACKUPS));
     }
 
     /**

@@ -3,7 +3,9 @@ package io.github.rollcall.etcdcluster.backup;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.FileRange;
+import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.etcdcluster.backup.internal.check.ProbedStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
@@ -50,17 +52,17 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
     private record Uploaded(Backup backup, long millis) {}
 
     private final S3Bucket bucket;
-    private final BackupLocation location;
+    private final S3Location location;
     private final PrefixGuard guard;
 
-    private S3BackupStore(S3Bucket bucket, BackupLocation location, PrefixGuard guard) {
+    private S3BackupStore(S3Bucket bucket, S3Location location, PrefixGuard guard) {
         this.bucket = bucket;
         this.location = location;
         this.guard = guard;
     }
 
     /** Returns the interface type, so that verifying a caller does not load this class or the S3 SDK. */
-    static BackupStore open(AwsClients clients, BackupLocation location, Encryption encryption, PrefixGuard guard) {
+    static BackupStore open(AwsClients clients, S3Location location, Encryption encryption, PrefixGuard guard) {
         return new S3BackupStore(new S3Bucket(clients, location.bucket(), encryption), location, guard);
     }
 
@@ -97,7 +99,7 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
     }
 
     private Contents listObjects() {
-        return call("list the backups in " + BackupLocation.withoutQuery(url()), () -> {
+        return call("list the backups in " + S3Location.withoutQuery(url()), () -> {
             List<Uploaded> backups = new ArrayList<>();
             List<String> records = new ArrayList<>();
             List<String> others = new ArrayList<>();
@@ -130,7 +132,7 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
 
     @Override
     public Optional<Backup> locate(String key) {
-        return find(key).or(() -> location.keysFor(key).stream()
+        return find(key).or(() -> keysFor(key).stream()
                 .flatMap(full -> call("read s3://" + location.bucket() + "/" + full, () -> snapshot(full)).stream())
                 .findFirst());
     }
@@ -283,5 +285,22 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
         } catch (IOException e) {
             Log.of("backup").trace(e);
         }
+    }
+
+    /** Returns the keys that the value of {@code --restore} can mean: a name below the prefix, a key, or a URL in this bucket. */
+    private List<String> keysFor(String value) {
+        String inBucket = "s3://" + location.bucket() + "/";
+        String prefix = location.prefix();
+        if (value.isEmpty() || value.endsWith("/") || value.startsWith("/")) {
+            return List.of();
+        }
+        if (value.contains("://")) {
+            return value.startsWith(inBucket) ? List.of(value.substring(inBucket.length())) : List.of();
+        }
+        if (value.startsWith(prefix)) {
+            return List.of(value);
+        }
+        // The usual policy denies access outside the prefix, so a mistyped word is not looked up there.
+        return value.contains("/") ? List.of(prefix + value, value) : List.of(prefix + value);
     }
 }

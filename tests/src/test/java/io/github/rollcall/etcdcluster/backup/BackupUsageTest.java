@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
@@ -81,7 +82,7 @@ class BackupUsageTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "etcd", "etcd/prod/", "my backups/env=prod", "sauvegardé/v3.5_a+b@c", "a:b/(c)"})
     void anOrdinaryPrefixIsAccepted(String prefix) {
-        BackupLocation location = BackupLocation.parse("s3://vault/" + prefix);
+        S3Location location = S3Location.parse("s3://vault/" + prefix, "--backup-url");
 
         assertThat(location.mistake()).isEmpty();
     }

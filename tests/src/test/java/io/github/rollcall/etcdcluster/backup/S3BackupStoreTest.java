@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.Encryption;
+import io.github.rollcall.aws.internal.s3.PrefixGuard;
+import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
 import io.github.rollcall.harness.AwsProxy;
@@ -241,8 +243,9 @@ class S3BackupStoreTest {
         Map<String, String> environment = Map.of("AWS_EC2_METADATA_DISABLED", "true");
         AwsClients clients = new AwsClients(settings, new InstanceMetadataClient(environment), environment);
         Encryption encryption = kmsKey == null ? new Encryption.S3Managed() : new Encryption.Kms(kmsKey);
-        BackupLocation location = BackupLocation.parse("s3://" + bucket + "/" + prefix);
-        return S3BackupStore.open(clients, location, encryption, PrefixGuard.of(location, "--backup-url"));
+        S3Location location = S3Location.parse("s3://" + bucket + "/" + prefix, "--backup-url");
+        return S3BackupStore.open(
+                clients, location, encryption, PrefixGuard.of(location, "--backup-url", PrefixGuard.Content.BACKUPS));
     }
 
     private Backup upload(BackupStore to, byte[] bytes) throws IOException {

@@ -17,4 +17,10 @@ public sealed interface Encryption {
 
     /** Requests nothing, so the bucket's default applies. Stores without server-side encryption accept only this. */
     record BucketDefault() implements Encryption {}
+
+    /**
+     * Requests nothing at first. If a small upload is denied, it is repeated with a request for the bucket's own default, because a
+     * bucket policy can demand the header. Guessing {@link S3Managed} instead would override a default KMS key.
+     */
+    record IfRequired() implements Encryption {}
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.S3Response;
@@ -89,7 +91,7 @@ public final class S3Bucket {
 
     private final AwsClients clients;
     private final String name;
-    private final Encryption encryption;
+    private volatile Encryption encryption;
 
     /**
      * Makes no request.
@@ -180,17 +182,18 @@ public final class S3Bucket {
 
     /** Creates or replaces a small object with user metadata, and returns its ETag. */
     public String write(String key, String text, Map<String, String> metadata) {
-        return uploading(key, upload -> upload.text(text, request -> request.metadata(metadata)));
+        return withRequiredEncryption(
+                () -> uploading(key, upload -> upload.text(text, request -> request.metadata(metadata))));
     }
 
     /** Creates a small object, provided that the key does not exist. */
     public Outcome create(String key, String text) {
-        return conditionally(s3 -> new S3Upload(s3, this, key).text(text, request -> request.ifNoneMatch("*")));
+        return writeIf(key, text, request -> request.ifNoneMatch("*"));
     }
 
     /** Replaces a small object, provided that it exists and has this ETag. */
     public Outcome replace(String key, String text, String etag) {
-        return conditionally(s3 -> new S3Upload(s3, this, key).text(text, request -> request.ifMatch(etag)));
+        return writeIf(key, text, request -> request.ifMatch(etag));
     }
 
     /** Deletes an object. This also succeeds if the object does not exist. */
@@ -282,6 +285,28 @@ public final class S3Bucket {
         return bytes;
     }
 
+    private Outcome writeIf(String key, String text, Consumer<PutObjectRequest.Builder> condition) {
+        return withRequiredEncryption(() -> conditionally(s3 -> new S3Upload(s3, this, key).text(text, condition)));
+    }
+
+    /** Implements {@link Encryption.IfRequired}. Later uploads request the encryption that was found, at no extra request. */
+    private <T> T withRequiredEncryption(Supplier<T> upload) {
+        boolean isUndecided = encryption instanceof Encryption.IfRequired;
+        try {
+            return upload.get();
+        } catch (RollcallException denied) {
+            if (!isUndecided || !AwsErrors.isDenied(denied)) {
+                throw denied;
+            }
+            try {
+                encryption = call(s3 -> DefaultEncryption.of(s3, name));
+            } catch (RollcallException unknown) {
+                throw unknown.exit() == ExitCode.TEMPORARY ? unknown : S3Errors.withHeaderRemedy(denied);
+            }
+            return upload.get();
+        }
+    }
+
     private String uploading(String key, Function<S3Upload, String> request) {
         try {
             return call(s3 -> request.apply(new S3Upload(s3, this, key)));
@@ -317,7 +342,7 @@ public final class S3Bucket {
             } catch (S3Exception e) {
                 return switch (AwsErrors.code(e)) {
                     case "PreconditionFailed", "NoSuchKey" -> new Outcome.ConditionFailed();
-                    case "ConditionalRequestConflict" -> new Outcome.Conflict();
+                    case "ConditionalRequestConflict", "OperationAborted" -> new Outcome.Conflict();
                     default -> throw e;
                 };
             }

@@ -61,6 +61,17 @@ final class S3Errors {
                 : failure;
     }
 
+    /** Names the remedies for an upload that requested no encryption and was denied. */
+    static RollcallException withHeaderRemedy(RollcallException denied) {
+        return RollcallException.withRemedy(
+                denied.exit(),
+                denied.problem(),
+                denied.remedy()
+                        + "; if the bucket policy demands an encryption header, add --sse or --kms-key, or allow"
+                        + " s3:GetEncryptionConfiguration",
+                denied.getCause());
+    }
+
     /** Returns a value that every response of S3 has. If it is missing, the response came from something else. */
     static String required(@Nullable String value, String name) {
         if (value == null) {
@@ -71,6 +82,10 @@ final class S3Errors {
 
     private static RollcallException explained(RollcallException general, AwsServiceException response) {
         String code = AwsErrors.code(response);
+        if (code.equals("OperationAborted")) {
+            return new RollcallException(
+                    ExitCode.TEMPORARY, "a conflicting request is in progress (OperationAborted)", response);
+        }
         String message =
                 switch (code) {
                     case "InvalidObjectState" ->

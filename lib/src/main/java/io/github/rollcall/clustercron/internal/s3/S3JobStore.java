@@ -24,12 +24,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class S3JobStore implements JobStore {
     private final StoreObjects objects;
-    private final S3Location location;
+    private final S3StoreSettings settings;
+    private final StoreLayout location;
 
     /** Creates the store without sending a request. */
-    public S3JobStore(AwsClients aws, S3Location location) {
-        this.objects = new StoreObjects(aws, location);
-        this.location = location;
+    public S3JobStore(AwsClients aws, S3StoreSettings settings) {
+        this.objects = new StoreObjects(aws, settings);
+        this.settings = settings;
+        this.location = settings.layout();
     }
 
     @Override
@@ -49,7 +51,7 @@ public final class S3JobStore implements JobStore {
 
     @Override
     public Lock lock(RunIdentity run) {
-        throw location.noLocks();
+        throw settings.noLocks();
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.github.rollcall.clustercron.internal.s3;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.check.Permission;
-import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.aws.internal.s3.S3Bucket.Outcome;
 import io.github.rollcall.check.internal.Checklist;
@@ -22,18 +21,22 @@ public final class S3StoreChecks {
     private static final String WRONG_ETAG = "\"00000000000000000000000000000000\"";
 
     private final S3Bucket bucket;
-    private final S3Location location;
+    private final StoreLayout location;
     private final String probe;
 
-    private S3StoreChecks(AwsClients aws, S3Location location) {
-        this.bucket = new S3Bucket(aws, location.bucket(), new Encryption.BucketDefault());
-        this.location = location;
+    private S3StoreChecks(AwsClients aws, S3StoreSettings settings) {
+        this.bucket = settings.bucket(aws);
+        this.location = settings.layout();
         this.probe = location.prefix() + "check/" + UUID.randomUUID();
     }
 
     /** Adds the rows. */
-    public static void add(Checklist list, Fact<AwsClients> aws, S3Location location, String job) {
-        Fact<S3StoreChecks> store = aws.and(Fact.of(location), S3StoreChecks::new);
+    public static void add(Checklist list, Fact<AwsClients> aws, S3StoreSettings settings, String job) {
+        Fact<AwsClients> accepted = settings.guard().needsListing()
+                ? aws.after(
+                        list.find("S3 prefix", aws, clients -> unusualPrefix(clients, settings), finding -> finding))
+                : aws;
+        Fact<S3StoreChecks> store = accepted.and(Fact.of(settings), S3StoreChecks::new);
         Fact<Finding> listing = list.find("S3 list", store, checks -> checks.list(job), finding -> finding);
         // Without the permission to list, S3 also denies reading an object that does not exist.
         Fact<Finding> reading =
@@ -51,6 +54,13 @@ public final class S3StoreChecks {
                 store.after(reading).after(deleting).after(writing),
                 S3StoreChecks::conditions);
         list.add("pause", store.after(reading), checks -> PauseCheck.of(job, checks.isPaused(job)));
+    }
+
+    private static Finding unusualPrefix(AwsClients aws, S3StoreSettings settings) {
+        new StoreObjects(aws, settings).checkPrefix();
+        return Finding.warning(
+                settings.layout().location().mistake().orElseThrow() + ", but it holds jobs",
+                "if it is correct, add --literal-prefix");
     }
 
     private Finding list(String job) {

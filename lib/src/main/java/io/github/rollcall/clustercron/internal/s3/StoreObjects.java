@@ -1,7 +1,7 @@
 package io.github.rollcall.clustercron.internal.s3;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.s3.Encryption;
+import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.clustercron.internal.history.StoredJson;
 import io.github.rollcall.tool.ExitCode;
@@ -16,14 +16,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class StoreObjects {
     private final S3Bucket bucket;
-    private final S3Location location;
+    private final StoreLayout location;
+    private final PrefixGuard guard;
 
-    StoreObjects(AwsClients aws, S3Location location) {
-        this.bucket = new S3Bucket(aws, location.bucket(), new Encryption.BucketDefault());
-        this.location = location;
+    StoreObjects(AwsClients aws, S3StoreSettings settings) {
+        this.bucket = settings.bucket(aws);
+        this.location = settings.layout();
+        this.guard = settings.guard();
     }
 
-    S3Location location() {
+    StoreLayout location() {
         return location;
     }
 
@@ -32,11 +34,7 @@ final class StoreObjects {
     }
 
     List<S3Bucket.Entry> list(String prefix) {
-        return request("list", prefix, () -> {
-            List<S3Bucket.Entry> entries = new ArrayList<>();
-            bucket.listAll(prefix, entries::add);
-            return entries;
-        });
+        return request("list", prefix, () -> entries(prefix));
     }
 
     void write(String key, String text) {
@@ -82,7 +80,33 @@ final class StoreObjects {
         return outcome instanceof S3Bucket.Outcome.Applied;
     }
 
+    /** Fails with exit code 64 if the prefix looks like a mistake and holds no jobs. An ordinary prefix needs no request. */
+    void checkPrefix() {
+        if (guard.needsListing()) {
+            List<String> own = ownKeys(location.jobs());
+            guard.listed(own.isEmpty() ? ownKeys(location.slots()) : own);
+        }
+    }
+
+    private List<String> ownKeys(String prefix) {
+        return naming("list", prefix, () -> entries(prefix)).stream()
+                .map(S3Bucket.Entry::key)
+                .filter(location::isOfJob)
+                .toList();
+    }
+
+    private List<S3Bucket.Entry> entries(String prefix) {
+        List<S3Bucket.Entry> entries = new ArrayList<>();
+        bucket.listAll(prefix, entries::add);
+        return entries;
+    }
+
     private <T> T request(String verb, String key, Supplier<T> call) {
+        checkPrefix();
+        return naming(verb, key, call);
+    }
+
+    private <T> T naming(String verb, String key, Supplier<T> call) {
         try {
             return call.get();
         } catch (RollcallException e) {

@@ -32,7 +32,7 @@ final class Sweep {
     }
 
     private final StoreObjects objects;
-    private final S3Location location;
+    private final StoreLayout location;
     private final String job;
     private final Optional<Slot> slot;
     private int deletions;
