@@ -1,9 +1,12 @@
 package io.github.rollcall.loadbalancer;
 
-import io.github.rollcall.aws.internal.polling.Polling;
+import io.github.rollcall.loadbalancer.internal.traffic.PollLoop;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,8 +26,8 @@ public record HealthWaiter(Supplier<MemberHealth> source, Predicate<Duration> pa
     /** Waits until the health is as wanted. @param timeout the longest wait, or null for none */
     public Result until(Predicate<MemberHealth> isWanted, Duration timeout) {
         long start = nanoTime.getAsLong();
-        Polling polling = Polling.ofReads();
-        while (true) {
+        AtomicReference<Result> last = new AtomicReference<>();
+        PollLoop.Subject subject = polling -> {
             boolean isReached = false;
             String words;
             try {
@@ -34,15 +37,12 @@ public record HealthWaiter(Supplier<MemberHealth> source, Predicate<Duration> pa
             } catch (RollcallException f) {
                 words = f.getMessage();
             }
-            // The last poll is at the end: until then it may yet be as wanted.
-            Duration after = Duration.ofNanos(nanoTime.getAsLong() - start);
-            Duration poll = polling.nextPause();
-            Duration left = timeout == null ? poll : timeout.minus(after);
-            boolean isOver = isReached || left.isNegative() || left.isZero();
-            if (isOver || !pause.test(left.compareTo(poll) < 0 ? left : poll)) {
-                return new Result(isReached, words, after);
-            }
-        }
+            last.set(new Result(isReached, words, Duration.ofNanos(nanoTime.getAsLong() - start)));
+            return isReached;
+        };
+        new PollLoop(nanoTime, pause)
+                .run(List.of(subject), timeout == null ? ChronoUnit.FOREVER.getDuration() : timeout);
+        return last.get();
     }
 
     /** The wait after this one, where health is polled. */
