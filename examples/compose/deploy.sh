@@ -4,18 +4,88 @@
 #   ./deploy.sh SERVICE
 #
 # The service needs a health check that fails while /dev/shm/draining exists, and must not name a host port.
+# If the script is interrupted, run it again.
 #
 #   JOIN_SECONDS   how long the load balancer needs to send traffic to a new target (default: 60)
 #   DRAIN_SECONDS  how long requests still arrive after a target is deregistered (default: 30)
+
+# Lists of container IDs are split into words on purpose.
+# shellcheck disable=SC2086
 set -eu
 
-fail() {
+say() {
   echo "deploy.sh: $1" >&2
+}
+
+fail() {
+  say "$1"
+  trap - EXIT
   exit "${2:-1}"
 }
 
-health() {
-  docker inspect --format '{{if .State.Running}}{{if .State.Health}}{{.State.Health.Status}}{{end}}{{end}}' "$1"
+# A shell handles a signal during wait, but not during a command in the foreground.
+pause() {
+  sleep "$1" 9<&- &
+  sleeper=$!
+  wait "$sleeper" || exit
+  sleeper=
+}
+
+# Sets health to healthy, failing (healthy, but its last check failed), starting, or down.
+inspect() {
+  state=$(docker inspect --format '{{.State.Status}} {{with .State.Health}}{{.Status}} {{.FailingStreak}}{{end}}' "$1") || exit
+  case $state in
+    "running healthy 0") health=healthy ;;
+    "running healthy "*) health=failing ;;
+    "running starting "*) health=starting ;;
+    *) health=down ;;
+  esac
+}
+
+# Sets serving to those of the given containers that are healthy. It waits for each health check that is undecided.
+find_serving() {
+  serving=
+  for candidate; do
+    inspect "$candidate"
+    while [ "$health" = starting ] || [ "$health" = failing ]; do
+      pause 1
+      inspect "$candidate"
+    done
+    [ "$health" != healthy ] || serving="$serving $candidate"
+  done
+}
+
+all_serve() {
+  find_serving "$@"
+  [ $# -gt 0 ] && [ "$serving" = " $*" ]
+}
+
+# Makes the old replicas serve again, removes the new replicas that are not needed, and fails.
+roll_back() {
+  for container in $marked; do
+    docker exec "$container" rm -f /dev/shm/draining || say "cannot remove /dev/shm/draining in $container"
+  done
+  # If an old replica was withdrawn, the service needs the healthy new replicas.
+  kept=
+  if [ -n "$marked" ] && ! all_serve $old; then
+    find_serving $new
+    kept=$serving
+  fi
+  for container in $new; do
+    case $kept in
+      *"$container"*) ;;
+      *) docker rm --force "$container" >/dev/null ;;
+    esac
+  done
+  [ -z "$marked$is_resumed" ] || fail "$1; $unfinished" "${2:-1}"
+  docker volume rm "$record" >/dev/null
+  find_serving $old
+  [ -n "$serving" ] || fail "$1; the new replicas were removed, and no old replica is healthy" "${2:-1}"
+  fail "$1; the new replicas were removed, and the old replicas still serve" "${2:-1}"
+}
+
+require_new_replicas() {
+  all_serve $new || roll_back "the new replicas are not healthy"
 }
 
 [ $# -eq 1 ] || fail "usage: deploy.sh SERVICE" 64
@@ -26,46 +96,110 @@ case $join$drain in
   *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
 esac
 
+unfinished="the deployment is unfinished: docker compose ps shows which replicas are unhealthy; run deploy.sh $service again"
+sleeper=
+trap '[ -z "$sleeper" ] || kill "$sleeper" 2>/dev/null || true; say "$unfinished"' EXIT
+trap 'exit 129' HUP
+trap 'exit 130' INT
+trap 'exit 143' TERM
+
 old=$(docker compose ps --quiet "$service")
 [ -n "$old" ] || fail "$service is not running; start it with docker compose up -d"
+set -- $old
+project=$(docker inspect --format '{{index .Config.Labels "com.docker.compose.project"}}' "$1")
+record=${project}_${service}_deploying
+
+# Two deployments at once would each take the other's new replicas for old ones.
+lock=${TMPDIR:-/tmp}/$record.lock
+if command -v flock >/dev/null; then
+  [ -e "$lock" ] || (umask 022 && set -C && : >"$lock") || true
+  exec 9<"$lock"
+  flock -n 9 || { say "waiting for another deployment of $service" && flock 9; }
+  old=$(docker compose ps --quiet "$service")
+fi
+
+# The labels of an empty volume record how many replicas the service had, and which. The record applies while one of
+# them runs, so it does not outlive docker compose down.
+recorded=$(docker volume ls --filter "label=rollcall.deploying=$record" --format '{{.Label "rollcall.replicas"}}')
+is_resumed=
+for container in $recorded; do
+  case $old in *"$container"*) is_resumed=yes ;; esac
+done
+if [ -n "$is_resumed" ]; then
+  say "continuing an unfinished deployment of $(echo $recorded | wc -w) replicas"
+else
+  [ -z "$recorded" ] || docker volume rm "$record" >/dev/null
+  recorded=$(echo $old | xargs)
+  docker volume create --label "rollcall.deploying=$record" --label "rollcall.replicas=$recorded" "$record" >/dev/null
+fi
+replicas=$(($(echo $recorded | wc -w)))
+
+# The replicas of an unfinished deployment may be outdated, so they are replaced too. The recorded replicas are removed last.
+first=
+last=
+for container in $old; do
+  case $recorded in
+    *"$container"*) last="$last $container" ;;
+    *) first="$first $container" ;;
+  esac
+done
+old=$first$last
+
 # Compose would start a stopped replica again with its old configuration.
 docker compose rm --force "$service"
 # This list also has the containers of docker compose run, which are left alone.
 before=$(docker compose ps --all --quiet "$service")
-
-# Start as many new replicas as there are old ones.
 is_started=yes
-docker compose up --detach --no-deps --no-recreate --scale "$service=$(($(echo "$old" | wc -l) * 2))" "$service" || is_started=
-new=$(docker compose ps --all --quiet "$service" | grep -vxF "$before" || true)
+docker compose up --detach --no-deps --no-recreate --scale "$service=$(($(echo $old | wc -w) + replicas))" "$service" || is_started=
+after=$(docker compose ps --all --quiet "$service")
+new=$(echo "$after" | grep -vxF "$before" || true)
+marked=
+[ -n "$is_started" ] || roll_back "the new replicas could not be started"
+
+# If an old and a new replica share /dev/shm, the marker would withdraw both.
+is_shared=
+probe=/dev/shm/deploying-$$
+for container in $old; do docker exec "$container" touch "$probe" 2>/dev/null || true; done
 for container in $new; do
-  while [ "$(health "$container")" = starting ]; do sleep 1; done
+  if docker exec "$container" sh -c "test -e $probe" 2>/dev/null; then is_shared=yes; fi
 done
+for container in $old; do docker exec "$container" rm -f "$probe" >/dev/null 2>&1 || true; done
+[ -z "$is_shared" ] || roll_back "old and new replicas share /dev/shm: remove that mount or the ipc setting" 78
 
-new_are_healthy() {
-  [ -n "$is_started" ] && [ -n "$new" ] || return 1
-  for container in $new; do
-    [ "$(health "$container")" = healthy ] || return 1
-  done
-}
-
-if ! { new_are_healthy && sleep "$join" && new_are_healthy; }; then
-  for container in $new; do docker rm --force "$container"; done
-  fail "the new replicas are not healthy, so they were removed; the old replicas still serve"
-fi
+require_new_replicas
+pause "$join"
+require_new_replicas
 
 # etcd-presence withdraws a replica when it turns unhealthy. The replica keeps serving the requests that still arrive.
-for container in $old; do docker exec "$container" touch /dev/shm/draining; done
+# A replica that crashes loses its marker, so the marker is set in every round. A replica that is down needs none.
+marked=$old
 waited=0
-for container in $old; do
-  while [ "$(health "$container")" = healthy ]; do
-    waited=$((waited + 1))
-    [ "$waited" -le 300 ] || fail "$container is still healthy; its health check must test /dev/shm/draining"
-    sleep 1
+while :; do
+  announced=
+  for container in $old; do
+    inspect "$container"
+    if [ "$health" != down ] && ! docker exec "$container" touch /dev/shm/draining; then
+      inspect "$container"
+      [ "$health" != healthy ] || roll_back "cannot create /dev/shm/draining in $container"
+    fi
+    case $health in healthy | failing) announced=$container ;; esac
   done
+  [ -n "$announced" ] || break
+  waited=$((waited + 1))
+  [ "$waited" -le 300 ] || roll_back "$announced is still healthy; its health check must test /dev/shm/draining"
+  pause 1
+  require_new_replicas
 done
-sleep "$drain"
+pause "$drain"
 
+# The recorded replicas must outlive the others, or a second run could not know the number of replicas.
 for container in $old; do
+  require_new_replicas
   docker stop "$container"
   docker rm "$container" >/dev/null
+  old=${old#*"$container"}
+  marked=$old
 done
+docker volume rm "$record" >/dev/null
+all_serve $new || fail "a new replica became unhealthy after the old replicas were removed; see docker compose ps"
+trap - EXIT

@@ -29,6 +29,7 @@ final class ComposeProject {
         folder = Files.createDirectories(parent.resolve(name));
         Path plugins = Files.createDirectories(folder.resolve("config/cli-plugins"));
         Files.createSymbolicLink(plugins.resolve("docker-compose"), program().orElseThrow());
+        override("");
     }
 
     /** Skips the test if Compose is missing, and fails it on a CI server. */
@@ -52,13 +53,18 @@ final class ComposeProject {
     static void buildImage(DockerServer docker, Path parent, String text) throws IOException {
         Path root = Files.createTempDirectory(parent, "image");
         Path bin = Files.createDirectories(root.resolve("bin"));
-        for (String command : List.of("httpd", "wget", "touch", "sleep")) {
+        for (String command : List.of("httpd", "wget", "touch", "rm", "sleep")) {
             Files.createSymbolicLink(bin.resolve(command), Path.of("busybox"));
         }
         if (!text.isEmpty()) {
             Files.writeString(root.resolve("index.html"), text + "\n");
         }
         docker.importImage(root, "nginx:stable-alpine", "CMD trap exit TERM; httpd -f & wait");
+    }
+
+    /** Replaces the settings that are added to the example's service, given as one line of YAML. */
+    void override(String settings) throws IOException {
+        Files.writeString(folder.resolve("override.yaml"), "services: {api: {" + settings + "}}\n");
     }
 
     /** Runs {@code docker compose}, expects success, and returns its output. */
@@ -79,7 +85,8 @@ final class ComposeProject {
         return command.env("PATH", DockerServer.path())
                 .env("DOCKER_HOST", docker.host())
                 .env("DOCKER_CONFIG", folder.resolve("config").toString())
-                .env("COMPOSE_FILE", EXAMPLE.resolve("compose.yaml").toString())
+                .env("COMPOSE_FILE", EXAMPLE.resolve("compose.yaml") + ":" + folder.resolve("override.yaml"))
+                .env("TMPDIR", folder.toString())
                 .env("COMPOSE_PROJECT_NAME", name);
     }
 

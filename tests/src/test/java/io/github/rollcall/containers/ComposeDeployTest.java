@@ -1,0 +1,93 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs examples/compose/deploy.sh with the real Compose. {@link DeployInterruptionTest} interrupts it at every step. */
+class ComposeDeployTest {
+    private static final String FAST = "healthcheck: {interval: 500ms, timeout: 20s}, stop_grace_period: 1s";
+
+    @TempDir
+    private Path folder;
+
+    private DockerServer docker;
+    private ComposeProject shop;
+
+    @BeforeEach
+    void start() throws IOException {
+        ComposeProject.mustBeThere();
+        docker = DockerServer.start();
+        ComposeProject.buildImage(docker, folder, "first");
+        shop = new ComposeProject(docker, "shop", folder);
+    }
+
+    @AfterEach
+    void stop() {
+        if (docker != null) {
+            docker.close();
+        }
+    }
+
+    private ToolRunner deploy(int joinSeconds) {
+        return shop.deploy("api").env("JOIN_SECONDS", "" + joinSeconds).env("DRAIN_SECONDS", "0");
+    }
+
+    private List<String> containers(String filter) {
+        return docker.docker("ps", "--all", "--quiet", "--filter", filter)
+                .lines()
+                .toList();
+    }
+
+    private List<String> all() {
+        return containers("name=shop");
+    }
+
+    private List<String> healthy() {
+        return containers("health=healthy");
+    }
+
+    @Test
+    void aSharedMarkerIsRefusedAndTheOldReplicasStillServe() throws IOException {
+        shop.override(FAST + ", volumes: ['" + Files.createDirectory(folder.resolve("shm")) + ":/dev/shm']");
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        List<String> old = all();
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).contains("share /dev/shm");
+        assertThat(all()).isEqualTo(old).isEqualTo(healthy());
+        assertThat(folder.resolve("shm")).isEmptyDirectory();
+    }
+
+    @Test
+    void crashingReplicasAreReplacedByTheSameNumberDespiteAnInterruption() throws IOException {
+        shop.override(FAST + ", command: 'sh -c \"exit 1\"'");
+        shop.compose("up", "-d", "--scale", "api=2");
+        await().until(() -> containers("status=restarting").size() == 2);
+        shop.override(FAST);
+        try (ToolRunner.Run interrupted = deploy(600).start()) {
+            await().until(() -> healthy().size() == 2);
+            assertThat(interrupted.signal("TERM").exit()).as("%s", interrupted).isEqualTo(143);
+        }
+        List<String> old = all();
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(all()).hasSize(2).doesNotContainAnyElementsOf(old).isEqualTo(healthy());
+        assertThat(docker.docker("volume", "ls", "--quiet")).isBlank();
+    }
+}

@@ -1,0 +1,94 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Disturbs examples/compose/deploy.sh at each of its commands and runs it again, with a script in place of Docker. */
+@Tag(Tier.SLOW)
+class DeployInterruptionTest {
+    @TempDir
+    private Path folder;
+
+    /** The fault {@code error} fails one command, and {@code crash} makes the new replicas crash in a loop. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "KILL", "error", "crash"})
+    void aSecondRunEndsWithTwoNewReplicasAndNoRunWithdrawsTheLastOne(String fault) throws IOException {
+        for (int step = 1; ; step += Tier.size(6, 1)) {
+            Path world = world(step);
+            ToolRunner.Run first =
+                    deploy(world).env("STEP", "" + step).env("FAULT", fault).run();
+            int calls =
+                    Integer.parseInt(Files.readString(world.resolve("count")).strip());
+            if (calls < step) {
+                assertThat(first.exit()).as("%s", first).isZero();
+                assertThat(step).isGreaterThan(10);
+                return;
+            }
+            String scene = fault + " at step " + step + ": " + first;
+            if (first.exit() != 0 && !fault.equals("KILL")) {
+                assertThat(first.err()).as(scene).contains("deploy.sh: ");
+            }
+            // A crash at the very end may come after the last check of that replica.
+            if (first.exit() == 0 && !fault.equals("crash")) {
+                assertThat(containers(world).values()).as(scene).containsExactly("healthy", "healthy");
+            }
+
+            ToolRunner.Run second = deploy(world).run();
+
+            assertThat(second.exit()).as("%s%n%s", scene, second).isZero();
+            assertThat(containers(world)).as(scene).doesNotContainKeys("c001", "c002");
+            assertThat(containers(world).values()).as(scene).containsExactly("healthy", "healthy");
+            assertThat(world.resolve("volume")).as(scene).doesNotExist();
+            // If the new replicas crash between their check and the marker, the old replicas must return.
+            if (fault.equals("crash") && Files.exists(world.resolve("outages"))) {
+                assertThat(first.exit()).as(scene).isNotZero();
+                assertThat(world.resolve("outages")).as(scene).content().doesNotContain("stopped", "removed");
+            } else {
+                assertThat(world.resolve("outages")).as(scene).doesNotExist();
+            }
+        }
+    }
+
+    private Path world(int step) throws IOException {
+        Path world = Files.createDirectory(folder.resolve("step" + step));
+        Path standIn = ToolRunner.root().resolve("tests/src/test/resources/compose/docker");
+        Files.createSymbolicLink(world.resolve("docker"), standIn);
+        Files.createSymbolicLink(world.resolve("sleep"), standIn);
+        for (var file : Map.of("c001", "healthy", "c002", "healthy", "count", "0", "serial", "100")
+                .entrySet()) {
+            Files.writeString(world.resolve(file.getKey()), file.getValue() + "\n");
+        }
+        return world;
+    }
+
+    private static ToolRunner deploy(Path world) {
+        String script = ToolRunner.root().resolve("examples/compose/deploy.sh").toString();
+        return ToolRunner.command("sh", "-c", "echo $$ >\"$WORLD/script\"; exec \"$0\" api", script)
+                .env("PATH", world + ":/usr/bin:/bin")
+                .env("WORLD", world.toString())
+                .env("TMPDIR", world.toString());
+    }
+
+    private static Map<String, String> containers(Path world) throws IOException {
+        Map<String, String> states = new TreeMap<>();
+        try (Stream<Path> files = Files.list(world)) {
+            for (Path file : files.filter(one -> one.getFileName().toString().matches("c\\d+"))
+                    .toList()) {
+                states.put(file.getFileName().toString(), Files.readString(file).strip());
+            }
+        }
+        return states;
+    }
+}
