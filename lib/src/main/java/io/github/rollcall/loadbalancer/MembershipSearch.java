@@ -47,6 +47,7 @@ public final class MembershipSearch {
     private final AwsClients aws;
     private final Supplier<InstanceIdentity> identity;
     private final Supplier<Optional<String>> vpc;
+    private final Set<String> otherAddresses = new HashSet<>();
     private final Set<String> searchedGroups = new HashSet<>();
     private final List<Match> addressMatches = new ArrayList<>();
 
@@ -59,6 +60,11 @@ public final class MembershipSearch {
         this.aws = aws;
         this.identity = identity;
         this.vpc = vpc;
+    }
+
+    /** Also searches for these addresses of the instance, in canonical form. Call it before {@link #resume}. */
+    public void includeAddresses(Set<String> addresses) {
+        otherAddresses.addAll(addresses);
     }
 
     /**
@@ -137,7 +143,8 @@ public final class MembershipSearch {
                     .map(MemberHealth::member)
                     .filter(member -> member.id().equals(instance.id())
                             || member.id().equals(instance.privateIp())
-                            || member.id().equals(instance.ipv6()))
+                            || member.id().equals(instance.ipv6())
+                            || otherAddresses.contains(member.id()))
                     .map(member -> new Match(
                             group,
                             member.port() == null ? group.port() : member.port(),

@@ -133,6 +133,16 @@ public final class TargetGroupClient implements LoadBalancer {
         return groups.get(0);
     }
 
+    /** Returns the ARN of the target group. */
+    public String arn() {
+        return arn;
+    }
+
+    /** Returns the port that was given with the group's name, or else the group's own port. */
+    public Integer port() {
+        return port == null ? ownPort : port;
+    }
+
     @Override
     public Member member(InstanceIdentity instance) {
         if (!ofAddresses) {
