@@ -27,6 +27,7 @@ import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -143,6 +144,9 @@ public final class ClusterJobs {
                 StoreRetry.despiteSignals().get(store(store).get()::jobs);
         if (!jobs.malformed().isEmpty()) {
             throw jobs.malformed().get(0);
+        }
+        if (jobs.found().isEmpty()) {
+            Log.of("jobs").warn("no job is recorded in " + store + "; check that this is the store that the jobs use");
         }
         Instant now = Instant.now();
         return jobs.found().stream()
