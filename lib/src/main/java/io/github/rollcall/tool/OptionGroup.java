@@ -17,6 +17,11 @@ public abstract class OptionGroup {
         return environment;
     }
 
+    /** Returns the variables of another group. */
+    protected static Map<String, String> environmentOf(OptionGroup other) {
+        return other.environment;
+    }
+
     /** A mistake in how the tool is called, to be thrown: 64. @param sentence names the option and what was expected */
     protected static RollcallException usage(String sentence) {
         return new RollcallException(ExitCode.USAGE, sentence);

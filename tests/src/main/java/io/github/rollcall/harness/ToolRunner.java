@@ -193,6 +193,10 @@ public final class ToolRunner {
             }
         }
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put(
+                "XDG_STATE_HOME",
+                ROOT.resolve("tests/target/state-" + ProcessHandle.current().pid())
+                        .toString());
         environment.put("AWS_REGION", Moto.REGION);
         environment.put("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST");
         environment.put("AWS_SECRET_ACCESS_KEY", "test");
