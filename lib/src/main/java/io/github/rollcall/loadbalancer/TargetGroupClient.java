@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
@@ -107,11 +108,16 @@ public final class TargetGroupClient implements LoadBalancer {
      * that is named by its ARN, two for any other. @throws RollcallException configuration when there is no such group
      */
     public static List<MemberHealth> health(AwsClients aws, Ref ref) {
+        return healthRequest(aws, ref).get();
+    }
+
+    /** Looks a group's name up now, and returns the remaining call of {@link #health(AwsClients, Ref)}, which can be repeated. */
+    public static Supplier<List<MemberHealth>> healthRequest(AwsClients aws, Ref ref) {
         ElasticLoadBalancingV2Client client = client(aws, ref);
         TargetGroup group = ref.isArn()
                 ? TargetGroup.builder().targetGroupArn(ref.nameOrArn()).build()
                 : describe(client, ref);
-        return new TargetGroupClient(client, group, ref.port()).health();
+        return new TargetGroupClient(client, group, ref.port())::health;
     }
 
     private static TargetGroup describe(ElasticLoadBalancingV2Client client, Ref ref) {
