@@ -60,7 +60,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             "69, 75:AWS, etcd or the metadata service is unreachable; throttled or too late",
             "70:internal error",
             "77, 78:access denied; no such load balancer, group or bucket, or invalid configuration",
-            "143, 130, 129:a signal arrived before COMMAND started"
+            "143, 130, 129:a signal arrived before COMMAND started; see --stop-exit-code"
         },
         footer = "  55 23 * * *  root  clustercron -v -s elb web /usr/local/bin/backup")
 class ClusterCron extends Tool {

@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.clustercron.CronOptions.OnError;
+import io.github.rollcall.clustercron.internal.command.JobCommand;
 import io.github.rollcall.clustercron.internal.election.ElectionResult;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.Elected;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.InDoubt;
@@ -17,6 +18,7 @@ import io.github.rollcall.clustercron.internal.store.CoordinatedRun;
 import io.github.rollcall.clustercron.internal.store.CoordinatedRun.Turn;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ClusterCronService {
     private final CronOptions options;
+    private final CronJob job;
     private final String fleet;
     private final Supplier<InstanceIdentity> identity;
     private final Elector elector;
@@ -82,7 +85,7 @@ public final class ClusterCronService {
             Supplier<List<MemberHealth>> health,
             JobStorage storage,
             Shutdown shutdown) {
-        options.check();
+        job = new CronJob(options);
         storage.checkUseBy(options);
         this.options = options;
         this.identity = identity;
@@ -90,9 +93,9 @@ public final class ClusterCronService {
         this.shutdown = shutdown;
         fleet = options.fleet().toString();
         elector = new Elector(fleet, health, options.spread, shutdown);
-        slot = options.slotAt(start);
-        listener = options.listener();
-        command = new CommandRunner(options.commandSettings(), slot, shutdown);
+        slot = job.slotAt(start);
+        listener = job.listener();
+        command = new CommandRunner(job.commandSettings(), slot, shutdown);
     }
 
     /**
@@ -115,7 +118,7 @@ public final class ClusterCronService {
 
     private int act(InstanceIdentity self, ElectionResult result) {
         if (shutdown.isRequested()) {
-            return command.stopped();
+            return stopped();
         }
         if (result instanceof Elected elected) {
             report(self, elected.election());
@@ -150,7 +153,7 @@ public final class ClusterCronService {
      */
     private int onError(RollcallException failure, IntSupplier run) {
         if (shutdown.isRequested()) {
-            return command.stopped();
+            return stopped();
         }
         if (failure.exit() == ExitCode.USAGE || failure.exit() == ExitCode.DATA) {
             // Every node has the same mistake, so --on-error would run the job on all nodes or on none.
@@ -168,14 +171,14 @@ public final class ClusterCronService {
 
     /** Only errors are logged by default, and a month without a run must not go unnoticed. */
     private void warnAboutSlot() {
-        if (options.slotLength().isPresent() && options.slotLength().get().isAboutAMonth()) {
+        if (job.slotLength().isPresent() && job.slotLength().get().isAboutAMonth()) {
             log.error(SlotLength.MONTH_PROBLEM + "; " + SlotLength.MONTH_REMEDY);
         }
     }
 
     private int runAsMaster(String instance) {
         warnAboutSlot();
-        IntSupplier withoutStore = () -> runCommand(() -> true).exit();
+        IntSupplier withoutStore = () -> exitCode(runCommand(() -> true));
         return options.usesStore() ? runWithStore(instance, Turn.NOW, withoutStore) : withoutStore.getAsInt();
     }
 
@@ -193,16 +196,27 @@ public final class ClusterCronService {
 
     private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
         try (storage) {
-            return new CoordinatedRun(storage.open(), options.plan(slot), instance, shutdown)
+            return new CoordinatedRun(storage.open(), job.plan(slot), instance, shutdown, Timeline.system())
                     .run(turn, this::runCommand)
-                    .map(RunResult::exit)
-                    .orElseGet(() -> shutdown.isRequested() ? command.stopped() : options.skipExitCode);
+                    .map(this::exitCode)
+                    .orElseGet(() -> shutdown.isRequested() ? stopped() : options.skipExitCode);
         } catch (RollcallException e) {
-            return onError(e, withoutStore);
+            return onError(storage.explained(e), withoutStore);
         }
     }
 
+    private int exitCode(RunResult result) {
+        boolean wasStopped = !result.hasStarted() && shutdown.isRequested() && result.exit() == command.stopped();
+        return wasStopped ? stopped() : result.exit();
+    }
+
+    /** Returns the exit code for a signal that arrived before the command started. */
+    private int stopped() {
+        return options.stopExitCode == null ? command.stopped() : options.stopExitCode;
+    }
+
     private RunResult runCommand(BooleanSupplier mayRetry) {
+        job.command().doubt().ifPresent(doubt -> log.warn(doubt + "; " + JobCommand.REMEDY));
         listener.starting();
         RunResult result = command.run(mayRetry);
         listener.finished(result);

@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
 /** Tests what a job's command line needs, for {@code --check}. It runs no job, claims no slot and sends no ping. */
 @NullMarked
 public final class CronCheck {
-    private final CronOptions job;
+    private final CronOptions cron;
+    private final CronJob job;
     private final JobStorage storage;
     private final IdentityOptions identity;
     private final EtcdOptions etcd;
@@ -40,9 +41,9 @@ public final class CronCheck {
      * @throws RollcallException with {@link ExitCode#USAGE} if the options are invalid
      */
     public CronCheck(CronOptions job, JobStorage storage, IdentityOptions identity, EtcdOptions etcd) {
-        job.check();
+        this.job = new CronJob(job);
         storage.checkUseBy(job);
-        this.job = job;
+        this.cron = job;
         this.storage = storage;
         this.identity = identity;
         this.etcd = etcd;
@@ -61,15 +62,12 @@ public final class CronCheck {
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
             Fact<AwsClients> aws = AwsChecks.account(list, clients);
-            MemberChecks.add(list, aws, self, job.fleet(), job.spread);
-            if (!job.command().isEmpty()) {
-                String path = job.variables().getOrDefault("PATH", "/bin:/usr/bin");
-                list.add("command", () -> JobCommandCheck.of(job.command().get(0), path));
-            }
-            if (job.usesStore()) {
+            MemberChecks.add(list, aws, self, cron.fleet(), cron.spread);
+            JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
+            if (cron.usesStore()) {
                 storage.s3()
                         .ifPresentOrElse(
-                                location -> S3StoreChecks.add(list, aws, location, job.job()),
+                                location -> S3StoreChecks.add(list, aws, location, job.name()),
                                 () -> EtcdStoreChecks.add(list, EtcdChecks.cluster(list, etcd), job.plan(slot)));
             }
             job.slotLength().ifPresent(length -> addSlot(list, length));
@@ -77,14 +75,14 @@ public final class CronCheck {
                 list.add(
                         "clustercron.ini",
                         () -> Finding.ok("the settings are valid; the cache is "
-                                + CacheSettings.read(job.variables()).file()));
+                                + CacheSettings.read(cron.variables()).file()));
             }
             ping.ifPresent(finding -> list.report("ping", finding));
         });
     }
 
     private void addSlot(Checklist list, SlotLength length) {
-        list.add("time zone", () -> TimeZoneCheck.of(length, job.zone(), job.variables()));
+        list.add("time zone", () -> TimeZoneCheck.of(length, job.zone(), cron.variables()));
         if (length.isAboutAMonth()) {
             list.report("slot", Finding.warning(SlotLength.MONTH_PROBLEM, SlotLength.MONTH_REMEDY));
         }

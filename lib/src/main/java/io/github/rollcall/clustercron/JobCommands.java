@@ -8,7 +8,6 @@ import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.history.StoredJson;
 import io.github.rollcall.clustercron.internal.store.JobNames;
 import io.github.rollcall.clustercron.internal.store.JobStore;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -21,6 +20,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -55,6 +56,7 @@ public final class JobCommands {
     private record Pause(Instant since, String user) {}
 
     private final JobStore store;
+    private final UnaryOperator<RollcallException> explanation;
     private final PrintStream out;
     private final Log log = Log.of("clustercron");
 
@@ -65,6 +67,7 @@ public final class JobCommands {
      */
     public JobCommands(EtcdConnection etcd, PrintStream out) {
         this.store = new EtcdJobStore(etcd);
+        this.explanation = UnaryOperator.identity();
         this.out = out;
     }
 
@@ -75,6 +78,7 @@ public final class JobCommands {
      */
     public JobCommands(JobStorage storage, PrintStream out) {
         this.store = storage.open();
+        this.explanation = storage::explained;
         this.out = out;
     }
 
@@ -84,13 +88,12 @@ public final class JobCommands {
      * @return 0, 2 if a job is failed, lost or overdue, or 65 if a status is malformed
      */
     public int jobs(ListFormat format) {
-        JobStore.Listing<Job> listing = retry().get(store::jobs);
-        listing.malformed()
-                .forEach(e -> log.error(e.getMessage() + "; the job's next run or 'clustercron forget' replaces it"));
+        JobStore.Listing<Job> listing = get(store::jobs);
+        listing.malformed().forEach(e -> log.error(e.getMessage() + "; the job's next run replaces it"));
         int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
         List<Job> jobs = listing.found();
         if (format == ListFormat.TABLE && jobs.isEmpty() && exit == ExitCode.OK) {
-            log.warn("no job is recorded in " + store.name() + "; check that this is the store that the jobs use");
+            log.warn("no job is recorded in " + store.name() + "; if the jobs use another store, name it with --store");
         }
         Instant now = StoredJson.now();
         out.print(
@@ -110,11 +113,11 @@ public final class JobCommands {
      */
     public int history(String name, HistoryFormat format) {
         JobNames.checked("JOB", name);
-        Job job = retry().get(() -> store.job(name));
+        Job job = get(() -> store.job(name));
         if (!job.exists()) {
             throw unknown(name);
         }
-        JobStore.Listing<RunRecord> listing = retry().get(() -> store.history(job));
+        JobStore.Listing<RunRecord> listing = get(() -> store.history(job));
         listing.malformed().forEach(e -> log.error(e.getMessage()));
         int exit = listing.malformed().isEmpty() ? ExitCode.OK : ExitCode.DATA;
         List<RunRecord> runs = new ArrayList<>(listing.found());
@@ -135,8 +138,8 @@ public final class JobCommands {
     public int pause(String name) {
         JobNames.checked("JOB", name);
         String note = StoredJson.write(new Pause(StoredJson.now(), System.getProperty("user.name")));
-        retry().run(() -> store.pause(name, note));
-        if (!retry().get(() -> store.hasRuns(name))) {
+        run(() -> store.pause(name, note));
+        if (!get(() -> store.hasRuns(name))) {
             log.warn("no run of " + Printable.quote(name) + " is recorded; check the name with 'clustercron jobs'");
         }
         out.println("paused " + Printable.escape(name));
@@ -146,7 +149,7 @@ public final class JobCommands {
     /** Lets the nodes start a paused job again. Runs that were skipped are not made up. */
     public int resume(String name) {
         boolean wasPaused = isKnownJobPaused(name);
-        retry().run(() -> store.resume(name));
+        run(() -> store.resume(name));
         out.println(wasPaused ? "resumed " + Printable.escape(name) : Printable.escape(name) + " is not paused");
         return ExitCode.OK;
     }
@@ -156,7 +159,7 @@ public final class JobCommands {
         if (isKnownJobPaused(name)) {
             log.warn(Printable.quote(name) + " was paused; it runs again if a crontab still starts it");
         }
-        retry().run(() -> store.forget(name));
+        run(() -> store.forget(name));
         out.println("forgot " + Printable.escape(name));
         return ExitCode.OK;
     }
@@ -164,8 +167,8 @@ public final class JobCommands {
     /** Fails for an unknown job. It parses no value, so that a job with a malformed status can still be controlled. */
     private boolean isKnownJobPaused(String name) {
         JobNames.checked("JOB", name);
-        boolean isPaused = retry().get(() -> store.isPaused(name));
-        if (!isPaused && !retry().get(() -> store.hasRuns(name))) {
+        boolean isPaused = get(() -> store.isPaused(name));
+        if (!isPaused && !get(() -> store.hasRuns(name))) {
             throw unknown(name);
         }
         return isPaused;
@@ -178,7 +181,18 @@ public final class JobCommands {
                         + "; 'clustercron jobs' lists the jobs");
     }
 
-    private static StoreRetry retry() {
-        return StoreRetry.within(Duration.ofSeconds(3), Shutdown.byCode());
+    private <T> T get(Supplier<T> request) {
+        try {
+            return JobStore.retry(Duration.ofSeconds(3), Shutdown.byCode()).get(request);
+        } catch (RollcallException e) {
+            throw explanation.apply(e);
+        }
+    }
+
+    private void run(Runnable request) {
+        var unused = get(() -> {
+            request.run();
+            return true;
+        });
     }
 }

@@ -9,6 +9,7 @@ import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -85,7 +86,20 @@ public final class JobStorage implements AutoCloseable {
 
     JobStore open() {
         Optional<S3StoreSettings> location = s3();
-        return location.isPresent() ? new S3JobStore(aws.get(), location.get()) : new EtcdJobStore(etcd());
+        return location.isPresent()
+                ? new S3JobStore(aws.get(), location.get(), InstantSource.system())
+                : new EtcdJobStore(etcd());
+    }
+
+    /** Adds a remedy to a failure to reach etcd if no store was chosen, because the jobs may be in S3. */
+    RollcallException explained(RollcallException failure) {
+        return value.isEmpty() && failure.exit() == ExitCode.UNAVAILABLE
+                ? new RollcallException(
+                        failure.exit(),
+                        failure.getMessage() + "; if the jobs are in S3, add --store s3://BUCKET/PREFIX or set "
+                                + StoreOptions.VARIABLE,
+                        failure)
+                : failure;
     }
 
     private EtcdConnection etcd() {

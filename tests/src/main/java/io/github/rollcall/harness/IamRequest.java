@@ -92,6 +92,9 @@ public record IamRequest(
             String operation = query.containsKey("uploads")
                     ? "ListBucketMultipartUploads"
                     : query.containsKey("location") ? "GetBucketLocation" : "ListBucket";
+            if (query.containsKey("encryption")) {
+                operation = "GetEncryptionConfiguration";
+            }
             if (!method.matches("GET|HEAD")) {
                 operation = method + "Bucket";
             }

@@ -43,6 +43,10 @@ public final class S3Proxy implements AutoCloseable {
         LOSE_RESPONSE,
         /** The response is 409 {@code ConditionalRequestConflict}. */
         CONFLICT,
+        /** The response is 409 {@code OperationAborted}. */
+        ABORTED,
+        /** The response is 403 {@code AccessDenied}. */
+        DENIED,
         /** The response is a web page with status 200, and S3 never sees the request. */
         WEB_PAGE,
         /** The request is applied without its condition, as in a store that only resembles S3. */
@@ -60,6 +64,7 @@ public final class S3Proxy implements AutoCloseable {
             .build();
     private final List<Planned> planned = new ArrayList<>();
     private final Map<String, Duration> ages = new ConcurrentHashMap<>();
+    private volatile boolean demandsEncryption;
 
     private S3Proxy(URI aws) throws IOException {
         this.aws = aws;
@@ -89,6 +94,11 @@ public final class S3Proxy implements AutoCloseable {
         return this;
     }
 
+    /** Denies every upload without the encryption header, as a bucket policy from S3's guide does. */
+    public void demandEncryption() {
+        demandsEncryption = true;
+    }
+
     /** Makes listings show an object as older than it is. */
     public void age(String key, Duration age) {
         ages.put(key, age);
@@ -112,9 +122,12 @@ public final class S3Proxy implements AutoCloseable {
             byte[] body = exchange.getRequestBody().readAllBytes();
             Fault fault = faultOf(
                     exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
-            if (fault == Fault.CONFLICT) {
-                String xml = "<Error><Code>ConditionalRequestConflict</Code><Message>Conflict</Message></Error>";
-                respond(exchange, 409, xml.getBytes(StandardCharsets.UTF_8));
+            boolean lacksEncryption = exchange.getRequestMethod().equals("PUT")
+                    && !exchange.getRequestHeaders().containsKey("x-amz-server-side-encryption");
+            if (fault == Fault.DENIED || (demandsEncryption && lacksEncryption)) {
+                refuse(exchange, 403, "AccessDenied");
+            } else if (fault == Fault.CONFLICT || fault == Fault.ABORTED) {
+                refuse(exchange, 409, fault == Fault.CONFLICT ? "ConditionalRequestConflict" : "OperationAborted");
             } else if (fault == Fault.WEB_PAGE) {
                 respond(exchange, 200, "<html><body>Blocked</body></html>".getBytes(StandardCharsets.UTF_8));
             } else if (fault != Fault.LOSE_REQUEST) {
@@ -161,6 +174,11 @@ public final class S3Proxy implements AutoCloseable {
                     return Matcher.quoteReplacement(entry.group().replace(entry.group(2), time.toString()));
                 })
                 .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void refuse(HttpExchange exchange, int status, String code) throws IOException {
+        String xml = "<Error><Code>" + code + "</Code><Message>Refused</Message></Error>";
+        respond(exchange, status, xml.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void respond(HttpExchange exchange, int status, byte[] body) throws IOException {

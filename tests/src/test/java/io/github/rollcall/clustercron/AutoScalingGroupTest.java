@@ -10,6 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** {@code clustercron asg}. */
 class AutoScalingGroupTest {
@@ -70,6 +74,47 @@ class AutoScalingGroupTest {
         assertThat(run(group.master(), "--explain", "--slot=1mo", "asg", "self", "true")
                         .err())
                 .isEmpty();
+    }
+
+    @Test
+    void aSlotOfFourWeeksIsNoMistake() {
+        assertThat(run(group.master(), "--explain", "--slot=28d", "asg", "self", "true")
+                        .err())
+                .isEmpty();
+    }
+
+    @Test
+    void aGroupCanBeNamedByItsOwnArn() {
+        String arn = moto.client(AutoScalingClient.builder())
+                .describeAutoScalingGroups(request -> request.autoScalingGroupNames(group.name()))
+                .autoScalingGroups()
+                .get(0)
+                .autoScalingGroupARN();
+
+        assertThat(run(group.master(), "asg", arn).exit()).isZero();
+        assertThat(run(group.master(), "asg", arn.replace(Moto.REGION, "eu-north-1"))
+                        .exit())
+                .as("a group of the same name elsewhere")
+                .isEqualTo(78);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "asg, DescribeAutoScalingInstances, DescribeAutoScalingGroups",
+        "alb, DescribeTargetGroups, DescribeTargetHealth"
+    })
+    void aThrottledRetryRepeatsOnlyTheCallThatFailed(String kind, String first, String second) {
+        String name = kind.equals("asg") ? "self" : moto.targetGroup(TargetTypeEnum.INSTANCE);
+        try (AwsProxy aws = AwsProxy.before(moto)) {
+            aws.throttle(second, 1);
+
+            Workers.on(group.master(), aws.url())
+                    .args("--aws-retries=0", kind, name)
+                    .run();
+
+            assertThat(aws.calls(second)).isEqualTo(2);
+            assertThat(aws.calls(first)).isOne();
+        }
     }
 
     @Test

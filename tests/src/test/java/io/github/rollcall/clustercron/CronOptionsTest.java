@@ -3,8 +3,10 @@ package io.github.rollcall.clustercron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Tier;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +26,12 @@ class CronOptionsTest {
                 "asg web true secret --check --json | '--check' follows the command",
                 "asg web true --explain | '--explain' follows the command",
                 "--skip-exit-code 0 --job a --slot 1h asg self | --skip-exit-code 0 requires a command",
+                "--slot 1month elb web true | such as 1mo",
+                "--timeout-exit-code 124 elb web true | --timeout-exit-code requires --timeout",
+                "--timeout 1m --timeout-exit-code 256 elb web true | expected 0 to 255",
+                "--stop-exit-code -1 elb web true | expected 0 to 255",
+                "--sse --job a asg self true | --sse requires --store",
+                "--store s3://bucket --sse --kms-key a --job a asg self true | cannot be used together",
                 "--slot 0mo elb web true | expected 1mo to 99mo",
                 "--slot 1mo --grace 28d elb web true | expected less than --slot, 1mo",
                 "--skip-exit-code 256 elb web | expected 0 to 255",
@@ -45,22 +53,18 @@ class CronOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"asg self -- aide --check", "elb web aide --check", "alb api aide --check"})
     void aCommandCanHaveItsOwnCheckOption(String line) {
-        CronOptions options = ThrottledFleetTest.options(("-- " + line).split(" "));
+        CronJob job = job(("-- " + line).split(" "));
 
-        options.check();
-
-        assertThat(options.command()).containsExactly("aide", "--check");
+        assertThat(job.command().words()).containsExactly("aide", "--check");
     }
 
     @Test
     void onlyTheHistoryOfAnUnnamedJobExpires() {
-        assertThat(ThrottledFleetTest.options("--slot=PT1H", "elb", "web", "true")
-                        .historyRetention())
+        assertThat(job("--slot=PT1H", "elb", "web", "true").historyRetention())
                 .contains(Duration.ofDays(7).plusHours(2));
-        assertThat(ThrottledFleetTest.options("--slot=PT1H", "--job=a", "elb", "web")
-                        .historyRetention())
+        assertThat(job("--slot=PT1H", "--job=a", "elb", "web").historyRetention())
                 .isEmpty();
-        assertThat(ThrottledFleetTest.options("--slot=PT1H", "--expect-every=PT2H", "elb", "web", "true")
+        assertThat(job("--slot=PT1H", "--expect-every=PT2H", "elb", "web", "true")
                         .historyRetention())
                 .isEmpty();
     }
@@ -73,11 +77,28 @@ class CronOptionsTest {
         assertThat(keyAt(start, "-o")).isEqualTo("/clustercron/a/2026-07-01T00:00:00Z");
     }
 
+    private static CronJob job(String... words) {
+        return new CronJob(ThrottledFleetTest.options(words));
+    }
+
     private static String keyAt(Instant start, String option) {
-        return ThrottledFleetTest.options("--slot=PT24H", "--job=a", option, "elb", "web")
+        return job("--slot=PT24H", "--job=a", option, "elb", "web")
                 .slotAt(start)
                 .orElseThrow()
                 .span()
                 .key();
+    }
+
+    @Tag(Tier.SLOW)
+    @ParameterizedTest
+    @CsvSource({"jobs, true", "pause report, true", "jobs --store etcd, false"})
+    void anUnreachableDefaultStoreNamesTheOption(String line, boolean isDefault) {
+        InProcess.Run run = InProcess.script("ClusterCron")
+                .env("ETCDCTL_ENDPOINTS", "http://127.0.0.1:1")
+                .args(line.split(" "))
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(69);
+        assertThat(run.err().contains("--store")).as("%s", run).isEqualTo(isDefault);
     }
 }

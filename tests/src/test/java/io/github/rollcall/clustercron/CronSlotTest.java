@@ -37,7 +37,7 @@ class CronSlotTest {
     void aJobWithoutANameHasTheSameInEveryVersion(String kind, String job) {
         CronOptions options = ThrottledFleetTest.options("--slot", "PT1H", kind, "web", "/bin/echo", "x");
 
-        assertThat(options.job()).isEqualTo(job);
+        assertThat(new CronJob(options).name()).isEqualTo(job);
     }
 
     /** A clock that is a whole length ahead takes it a second early; one that goes right tries at the last moment. */

@@ -41,7 +41,7 @@ class CrontabsTest {
             mount -t tmpfs none /run
             mount -t tmpfs none /var
             ln -s /run /var/run
-            mkdir -p /var/spool/cron/crontabs /var/lib/node_exporter
+            mkdir -p /run/lock /var/spool/cron/crontabs /var/lib/node_exporter
             [ ! -S /dev/log ] || mount --bind /dev/null /dev/log
             exec /usr/local/bin/cron -f
             """;
@@ -123,11 +123,11 @@ class CrontabsTest {
                 // machine's syslog.
                 List<String> words = Files.readAllLines(call.toPath()).stream()
                         .filter(word -> !word.equals("-s"))
-                        .map(word -> word.replace("BUCKET", bucket)
+                        .map(word -> word.replace("BUCKET/PREFIX", bucket + "/cron")
                                 .replaceFirst("^report$", "report" + call.getName())
                                 .replaceFirst("^web$", web)
                                 .replaceFirst("^api$", api)
-                                .replaceFirst("^(/usr/local/bin/.*|logger)$", "true"))
+                                .replaceFirst("^(/usr/local/bin/.*|logger|docker)$", "true"))
                         .toList();
                 InProcess tool =
                         words.get(1).equals("jobs") ? InProcess.script("ClusterCron") : Workers.on(id, moto.url());

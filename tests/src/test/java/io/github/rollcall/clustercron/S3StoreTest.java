@@ -1,13 +1,10 @@
 package io.github.rollcall.clustercron;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.ClusterJobs;
 import io.github.rollcall.clustercron.internal.history.Expectation;
-import io.github.rollcall.clustercron.internal.history.JobState;
 import io.github.rollcall.clustercron.internal.history.JobStatus;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.RunResult;
@@ -17,13 +14,15 @@ import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.clustercron.internal.slot.SlotLength;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.Recording;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
-import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.clustercron.internal.store.RunReporter;
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.S3Proxy;
 import io.github.rollcall.harness.S3Proxy.Fault;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.time.Duration;
@@ -31,13 +30,16 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** The jobs in S3. */
@@ -47,7 +49,8 @@ class S3StoreTest extends StoreContract {
 
     private final S3Proxy proxy = S3Proxy.before(Moto.shared());
     private final String bucket = Moto.name("jobs");
-    private final JobStore store = new S3JobStore(aws(), S3StoreSettings.parse("--store", name(), new S3Options()));
+    private final JobStore store =
+            new S3JobStore(aws(), S3StoreSettings.parse("--store", name(), new S3Options()), Timeline.system());
 
     S3StoreTest() {
         S3.createBucket(request -> request.bucket(bucket));
@@ -87,7 +90,7 @@ class S3StoreTest extends StoreContract {
 
     @Override
     void loseClaimResponse() {
-        proxy.on(CLAIM, Fault.CONFLICT, Fault.LOSE_RESPONSE);
+        proxy.on(CLAIM, Fault.CONFLICT, Fault.ABORTED, Fault.LOSE_RESPONSE);
     }
 
     @Override
@@ -102,6 +105,11 @@ class S3StoreTest extends StoreContract {
         return S3.listObjectsV2(request -> request.bucket(bucket).prefix("cron/" + prefix)).contents().stream()
                 .map(S3Object::key)
                 .toList();
+    }
+
+    private void record(RunIdentity run, Recording recording, RunResult result) {
+        new RunReporter(store.recorder(run, Instant.now(), Optional.empty(), recording), Timeline.system())
+                .ended(result, JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()));
     }
 
     private static Slot slot(String job, String length) {
@@ -119,51 +127,11 @@ class S3StoreTest extends StoreContract {
     }
 
     @Test
-    void aRunWithoutAnEndIsLostAfterItsSlot() {
-        Slot over = new Slot(
-                new CronSlot("report", Duration.ofHours(1), Instant.now().plusSeconds(-3_600)), Optional.empty());
-        Recording withTimeout =
-                new Recording(new Expectation.Unchanged(), Optional.empty(), Optional.of(Duration.ofHours(1)));
-        JobStore.Recorder alive = store.recorder(RunIdentity.create("alive", "i-1"), Optional.of(over), withTimeout);
-        alive.recordStart();
-        assertThat(store.job("alive").state(Instant.now())).isEqualTo(JobState.RUNNING);
-        alive.recordEnd(SUCCESS, StoreRetry.despiteSignals());
-
-        // Only the start of this run reaches S3.
-        try (S3Proxy dying = S3Proxy.before(Moto.shared())) {
-            dying.on("PUT .*", Fault.NONE)
-                    .on("PUT .*", Collections.nCopies(500, Fault.LOSE_REQUEST).toArray(Fault[]::new));
-            AwsClients aws = new AwsClients(
-                    new AwsClients.Settings(Moto.REGION, dying.url(), Duration.ofSeconds(30), 0),
-                    new InstanceMetadataClient(System.getenv()),
-                    Map.of());
-            JobStore.Recorder dead = new S3JobStore(aws, S3StoreSettings.parse("--store", name(), new S3Options()))
-                    .recorder(RunIdentity.create("report", "i-1"), Optional.of(over), PLAIN);
-            dead.recordStart();
-            dead.recordEnd(SUCCESS, StoreRetry.within(Duration.ZERO, Shutdown.byCode()));
-        }
-        assertThat(store.job("report").state(Instant.now())).isEqualTo(JobState.LOST);
-    }
-
-    @Test
-    void aRunThatOutlastsItsSlotIsNotLost() {
-        Slot over = new Slot(
-                new CronSlot("report", Duration.ofHours(1), Instant.now().plusSeconds(-3_600)), Optional.empty());
-        JobStore.Recorder recorder = store.recorder(RunIdentity.create("report", "i-1"), Optional.of(over), PLAIN);
-
-        recorder.recordStart();
-
-        await().atMost(JobScene.LONG).until(() -> store.job("report").state(Instant.now()) == JobState.RUNNING);
-        recorder.recordEnd(SUCCESS, StoreRetry.despiteSignals());
-    }
-
-    @Test
     void theHistoryIsBoundedAndALostResponseAddsNoRun() {
         RunResult printed = new RunResult(0, 1, Duration.ZERO, "output");
         proxy.on("PUT .*/status", Fault.LOSE_RESPONSE, Fault.LOSE_RESPONSE);
         for (int i = 1; i <= JobStatus.KEPT_RUNS + 2; i++) {
-            store.recorder(RunIdentity.create("report", "i-" + i), Optional.empty(), PLAIN)
-                    .recordEnd(printed, StoreRetry.despiteSignals());
+            record(RunIdentity.create("report", "i-" + i), PLAIN, printed);
         }
 
         assertThat(store.job("report").status().orElseThrow().runs())
@@ -177,11 +145,9 @@ class S3StoreTest extends StoreContract {
     @Test
     void onlyExpiredSlotsAndJobsAreDeleted() {
         Slot hourly = slot("retired", "1h");
-        Recording unnamed =
-                new Recording(new Expectation.Unchanged(), Optional.of(Duration.ofDays(-1)), Optional.empty());
+        Recording unnamed = new Recording(new Expectation.Unchanged(), Optional.of(Duration.ofDays(-1)));
         store.claim(hourly, RunIdentity.create("retired", "i-1")).take();
-        store.recorder(RunIdentity.create("retired", "i-1"), Optional.empty(), unnamed)
-                .recordEnd(SUCCESS, StoreRetry.despiteSignals());
+        record(RunIdentity.create("retired", "i-1"), unnamed, SUCCESS);
         run(store, slot("monthly", "1mo"), "i-1", () -> SUCCESS);
         store.pause("paused", "{}");
         Slot old = new Slot(new CronSlot("report", Duration.ofHours(1), Instant.EPOCH), Optional.empty());
@@ -216,5 +182,145 @@ class S3StoreTest extends StoreContract {
 
         assertThat(job("--job bad", "true").exit()).isZero();
         assertThat(control("jobs").exit()).isZero();
+    }
+
+    private void put(String key, String text) {
+        S3.putObject(request -> request.bucket(bucket).key("cron/" + key), RequestBody.fromString(text));
+    }
+
+    @Test
+    void aPrefixThatLooksLikeAMistakeIsUsedOnlyIfItHoldsJobs() {
+        String odd = name() + " # our jobs";
+        InProcess job = tool(group.master(), "-v --job report", "true").env("CLUSTERCRON_STORE", odd);
+        S3.putObject(request -> request.bucket(bucket).key("cron # our jobs/jobs/notes.txt"), RequestBody.empty());
+
+        for (Run refused : List.of(
+                tool(group.master(), ONCE + " --on-error run", "true")
+                        .env("CLUSTERCRON_STORE", odd)
+                        .run(),
+                control("pause", "report", "--store", odd),
+                control("jobs", "--store", odd))) {
+            assertThat(refused.exit()).as("%s", refused).isEqualTo(64);
+            assertThat(refused.err()).contains("comment", "--literal-prefix");
+        }
+        assertThat(tool(group.master(), "--check --job report", "true")
+                        .env("CLUSTERCRON_STORE", odd)
+                        .run()
+                        .exit())
+                .isEqualTo(64);
+
+        assertThat(control("pause", "other", "--store", odd, "--literal-prefix").exit())
+                .isZero();
+        Run accepted = job.run();
+        assertThat(accepted.exit()).as("%s", accepted).isZero();
+        assertThat(accepted.err()).containsOnlyOnce("CLUSTERCRON_STORE looks like a mistake");
+    }
+
+    @ParameterizedTest(name = "header demanded: {0}, default: {1}, option: {2}")
+    @CsvSource({
+        "true, , -o, AES256,",
+        "true, AES256, -o, AES256,",
+        "true, aws:kms, -o, aws:kms, alias/default",
+        "false, aws:kms, -o, aws:kms, alias/default",
+        "true, aws:kms, --sse, AES256,",
+        "true, AES256, --kms-key=alias/own, aws:kms, alias/own"
+    })
+    void anObjectGetsTheEncryptionOfTheOptionOrElseOfTheBucket(
+            boolean isDemanded, String ofBucket, String option, String algorithm, String key) {
+        if (ofBucket != null) {
+            S3.putBucketEncryption(request -> request.bucket(bucket)
+                    .serverSideEncryptionConfiguration(all -> all.rules(
+                            rule -> rule.applyServerSideEncryptionByDefault(chosen -> chosen.sseAlgorithm(ofBucket)
+                                    .kmsMasterKeyID(ofBucket.equals("AES256") ? null : "alias/default")))));
+        }
+        if (isDemanded) {
+            proxy.demandEncryption();
+        }
+
+        Run run = job(ONCE + " --keep-output " + option, "echo text >&2");
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(keys("")).hasSize(3).allSatisfy(object -> {
+            HeadObjectResponse head =
+                    S3.headObject(request -> request.bucket(bucket).key(object));
+            assertThat(head.serverSideEncryptionAsString()).isEqualTo(algorithm);
+            assertThat(head.ssekmsKeyId()).isEqualTo(key);
+        });
+    }
+
+    @Test
+    void anUnknownDefaultEncryptionIsNotGuessed() {
+        proxy.demandEncryption();
+        proxy.on("GET /" + bucket + "/?", Fault.DENIED);
+
+        Run run = job(ONCE, "true");
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(77);
+        assertThat(run.err()).contains("--sse", "--kms-key");
+        assertThat(keys("")).isEmpty();
+    }
+
+    @Test
+    void forgetDeletesOnlyWhatClustercronWrote() {
+        job("--job report --keep-output", "echo text");
+        List<String> foreign =
+                List.of("output/report/2026-11.csv", "output/report/1767225600000000", "output/report/a/b");
+        foreign.forEach(key -> put(key, "data"));
+        put("jobs/etl/status", "{\"state\":\"done\"}");
+
+        assertThat(control("forget", "report").exit()).isZero();
+        Run refused = control("forget", "etl");
+
+        assertThat(refused.exit()).isEqualTo(65);
+        assertThat(refused.err()).contains("jobs/etl/status");
+        assertThat(keys("jobs/")).containsExactly("cron/jobs/etl/status");
+        assertThat(keys("output/")).map(key -> key.substring("cron/".length())).hasSameElementsAs(foreign);
+    }
+
+    @Test
+    void aNewHistoryDeletesOnlyTheOutputThatClustercronWrote() {
+        job("--job report --keep-output", "echo text");
+        put("output/report/2026-11.csv", "data");
+        put("jobs/report/status", "{}");
+
+        assertThat(job("--job report", "true").exit()).isZero();
+
+        assertThat(keys("output/")).containsExactly("cron/output/report/2026-11.csv");
+    }
+
+    @Test
+    void aRunThatCannotBeRecordedSaysSo() {
+        proxy.on("PUT .*", Collections.nCopies(20, Fault.DENIED).toArray(Fault[]::new));
+
+        Run run = job("--job report", "true");
+
+        assertThat(run.exit()).isZero();
+        assertThat(run.err()).contains("error", "jobs/report/status").hasLineCount(1);
+    }
+
+    @Test
+    void nodesOfVersion040AndOfThisBuildShareAStore() {
+        ToolRunner old = Release.V0_4_0
+                .tool("ClusterCron")
+                .env("CLUSTERCRON_STORE", name())
+                .env("AWS_ENDPOINT_URL", awsUrl().toString());
+        Function<String, ToolRunner> oldJob = options -> old.args("--aws-timeout=30s", "--instance-id", group.master())
+                .args(options.split(" "))
+                .args("asg", group.name(), "echo", "old");
+
+        assertThat(oldJob.apply(ONCE + " --keep-output").run().exit()).isZero();
+        assertThat(job(ONCE, "true").exit()).as("the old node has the slot").isEqualTo(1);
+        assertThat(job("--job report --slot 99mo --timeout 100ms --timeout-exit-code 124", "sleep 600")
+                        .exit())
+                .isEqualTo(124);
+        assertThat(oldJob.apply("--job report --slot 99mo").run().exit())
+                .as("the new node has the slot")
+                .isEqualTo(1);
+        assertThat(old.args("history", "report", "--aws-timeout=30s").run().out())
+                .containsPattern("(?s)124 +failed.*0 +ok.*old");
+
+        assertThat(keys("output/")).hasSize(1);
+        assertThat(control("forget", "report").exit()).isZero();
+        assertThat(keys("output/")).isEmpty();
     }
 }

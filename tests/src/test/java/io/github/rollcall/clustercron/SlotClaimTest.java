@@ -9,8 +9,8 @@ import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.SlotClaim;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.harness.EtcdProxy;
@@ -21,6 +21,7 @@ import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,8 @@ class SlotClaimTest {
                 new EtcdJobStore(connect(url, 2)),
                 new Slot(slot, Optional.empty()),
                 RunIdentity.create("backup", "i-some"),
-                shutdown);
+                shutdown,
+                InstantSource.system());
     }
 
     private JsonObject leaseOf(String key) {
@@ -99,12 +101,13 @@ class SlotClaimTest {
     /** Without words there is nothing to run. */
     private CommandRunner command(String... words) {
         String[] line = Stream.concat(Stream.of("elb", "web"), Stream.of(words)).toArray(String[]::new);
-        return new CommandRunner(ThrottledFleetTest.options(line).commandSettings(), Optional.empty(), shutdown);
+        return new CommandRunner(
+                new CronJob(ThrottledFleetTest.options(line)).commandSettings(), Optional.empty(), shutdown);
     }
 
     private int run(CommandRunner command) {
         RunResult result = ours.run(() -> command.run(() -> true));
-        ours.recordEnd(result, StoreRetry.despiteSignals());
+        JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(() -> ours.recordEnd(result));
         return result.exit();
     }
 
@@ -120,10 +123,10 @@ class SlotClaimTest {
     @Test
     void oneThatIsGivenBackIsFreeAtOnce() {
         assertThat(ours.claim()).isTrue();
-        ours.releaseIfUnused(StoreRetry.despiteSignals());
+        JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(ours::releaseIfUnused);
 
         assertThat(theirs.claim()).isTrue();
-        ours.releaseIfUnused(StoreRetry.despiteSignals());
+        JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(ours::releaseIfUnused);
         assertThat(theirs.isFreeUntil(Instant.EPOCH))
                 .as("nobody gives back what is another's")
                 .isFalse();
@@ -135,7 +138,7 @@ class SlotClaimTest {
         assertThat(ours.claim()).isTrue();
 
         assertThatThrownBy(() -> run(broken)).isInstanceOf(NullPointerException.class);
-        ours.releaseIfUnused(StoreRetry.despiteSignals());
+        JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(ours::releaseIfUnused);
 
         assertThat(theirs.claim()).isFalse();
     }
@@ -196,7 +199,7 @@ class SlotClaimTest {
         assertThat(ours.claim()).isTrue();
         proxy.loseAnswer("lease/revoke").loseRequest("lease/revoke");
 
-        ours.releaseIfUnused(StoreRetry.despiteSignals());
+        JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(ours::releaseIfUnused);
 
         assertThat(theirs.claim()).isTrue();
     }
@@ -221,7 +224,7 @@ class SlotClaimTest {
         assertThat(claim(etcd.url(), brief).claim())
                 .as("it may have started, as far as anybody can tell")
                 .isFalse();
-        ours.releaseIfUnused(StoreRetry.despiteSignals());
+        JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(ours::releaseIfUnused);
         assertThat(claim(etcd.url(), brief).claim()).isTrue();
     }
 

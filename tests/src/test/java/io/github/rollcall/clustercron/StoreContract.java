@@ -23,6 +23,7 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Tier;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class StoreContract {
     static final String ONCE = "--job report --slot 438000h";
     static final RunResult SUCCESS = new RunResult(0, 1, Duration.ZERO, "");
-    static final Recording PLAIN = new Recording(new Expectation.Unchanged(), Optional.empty(), Optional.empty());
+    static final Recording PLAIN = new Recording(new Expectation.Unchanged(), Optional.empty());
 
     final Workers group = Workers.shared();
 
@@ -113,6 +114,23 @@ abstract class StoreContract {
         assertThat(control("history", "report").out())
                 .containsPattern("2 +3 +failed")
                 .endsWith(":\n  try\n  try\n");
+    }
+
+    @Test
+    void aRunThatTimedOutCountsAsTheGivenExitCode() {
+        String options = "--job report --timeout-exit-code 124 --timeout ";
+        assertThat(job(options + "1h", "true").exit()).isZero();
+        assertThat(control("history", "report").out()).doesNotContain("timed out");
+
+        assertThat(job(options + "500ms", "trap 'exit 0' TERM; sleep 600 & wait")
+                        .exit())
+                .isEqualTo(124);
+
+        assertThat(control("jobs").exit()).isEqualTo(2);
+        assertThat(control("history", "report").out())
+                .containsPattern("124 +failed")
+                .containsOnlyOnce("timed out");
+        assertThat(control("history", "report", "--json").out()).containsOnlyOnce("\"timedOut\": true");
     }
 
     @Test
@@ -244,6 +262,7 @@ abstract class StoreContract {
 
     static Optional<RunResult> run(JobStore store, Slot slot, String instance, Supplier<RunResult> command) {
         JobPlan plan = new JobPlan(slot.job(), Optional.of(slot), false, PLAIN);
-        return new CoordinatedRun(store, plan, instance, Shutdown.byCode()).run(Turn.NOW, mayRetry -> command.get());
+        return new CoordinatedRun(store, plan, instance, Shutdown.byCode(), Timeline.system())
+                .run(Turn.NOW, mayRetry -> command.get());
     }
 }

@@ -2,6 +2,8 @@ package io.github.rollcall.clustercron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The command line of {@code clustercron@.service}, with the settings that the manual shows. */
 class TimerUnitsTest {
@@ -19,33 +22,77 @@ class TimerUnitsTest {
     private final Workers group = Workers.shared();
     private final String bucket = Moto.name("jobs");
 
+    @TempDir
+    Path folder;
+
+    TimerUnitsTest() {
+        S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
+    }
+
     @Test
     void theServiceFailsOnlyIfTheJobFails() throws IOException {
-        S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
-
-        assertThat(start(group.master(), "failing", "false")).isEqualTo(1);
-        assertThat(start(group.master(), "working", "true")).isZero();
-        assertThat(start("i-0123", "skipped", "false"))
+        assertThat(service(group.master(), "failing", "false").run().exit()).isEqualTo(1);
+        assertThat(service(group.master(), "working", "true").run().exit()).isZero();
+        assertThat(service("i-0123", "skipped", "false").run().exit())
                 .as("not this node's turn")
                 .isZero();
     }
 
-    private int start(String instance, String job, String command) throws IOException {
+    @Test
+    void aLineFromACrontabRunsWhole() throws IOException {
+        Run run = service(
+                        group.master(),
+                        "copied",
+                        "cd " + folder + " && echo dumped > dump && cp dump uploaded && exit 3")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(3);
+        assertThat(folder.resolve("uploaded")).hasContent("dumped");
+    }
+
+    @Test
+    void theCheckFindsAMissingSecondCommand() throws IOException {
+        Run run = service(group.master(), "copied", "true && no-such-upload", "--check")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.out()).contains("no-such-upload", "/bin/sh");
+    }
+
+    @Test
+    void stoppingAServiceThatStandsByIsNoFailure() throws IOException {
+        Run run = service(group.other(), "standby", "false").start();
+
+        assertThat(run.says("is not master").signal("TERM").exit())
+                .as("%s", run)
+                .isZero();
+    }
+
+    @Test
+    void stoppingAJobThatRunsIsAFailure() throws IOException {
+        Run run = service(group.master(), "stopped", "sleep 600").start();
+
+        assertThat(run.says("started").signal("TERM").exit()).as("%s", run).isEqualTo(143);
+    }
+
+    /** The command must have no quotes, because this does not split the variables as systemd does. */
+    private InProcess service(String instance, String job, String command, String... options) throws IOException {
         Map<String, String> settings = new HashMap<>();
         Pattern.compile("(?m)^(CLUSTERCRON_\\w+)=(.*)")
                 .matcher(Files.readString(ToolRunner.root().resolve("docs/clustercron.md")))
                 .results()
-                .forEach(line -> settings.put(
-                        line.group(1), line.group(2).replace("BUCKET", bucket).replace("self", group.name())));
+                .forEach(line -> settings.putIfAbsent(
+                        line.group(1),
+                        line.group(2).replace("BUCKET/PREFIX", bucket + "/cron").replace("self", group.name())));
         settings.put("CLUSTERCRON_COMMAND", command);
         String line = Files.readString(UNIT)
                 .replaceFirst("(?s).*\nExecStart=\\S+ ([^\n]*).*", "$1")
                 .replace("%i", job);
         String expanded = Pattern.compile("\\$(\\w+)").matcher(line).replaceAll(name -> settings.get(name.group(1)));
-        return Workers.on(instance, Moto.shared().url())
-                .env("CLUSTERCRON_STORE", settings.get("CLUSTERCRON_STORE"))
-                .args(expanded.split(" "))
-                .run()
-                .exit();
+        InProcess tool = Workers.on(instance, Moto.shared().url());
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            tool = tool.env(setting.getKey(), setting.getValue());
+        }
+        return tool.args(options).args(expanded.split(" "));
     }
 }

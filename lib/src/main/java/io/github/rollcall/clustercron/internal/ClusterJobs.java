@@ -8,6 +8,7 @@ import io.github.rollcall.clustercron.internal.election.ElectionResult.Elected;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.Undecided;
 import io.github.rollcall.clustercron.internal.election.Elector;
 import io.github.rollcall.clustercron.internal.election.Fleet;
+import io.github.rollcall.clustercron.internal.election.FleetReader;
 import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
 import io.github.rollcall.clustercron.internal.history.Expectation;
 import io.github.rollcall.clustercron.internal.history.Job;
@@ -23,9 +24,9 @@ import io.github.rollcall.clustercron.internal.store.JobNames;
 import io.github.rollcall.clustercron.internal.store.JobPlan;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.Recording;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
@@ -89,7 +90,8 @@ public final class ClusterJobs {
         Supplier<JobStore> jobs = store(store);
         InstanceIdentity instance = self.get();
         Shutdown shutdown = Shutdown.byCode();
-        ElectionResult election = new Elector(nodes.toString(), () -> nodes.health(aws.get(), self), null, shutdown)
+        FleetReader reader = new FleetReader(nodes);
+        ElectionResult election = new Elector(nodes.toString(), () -> reader.health(aws.get(), self), null, shutdown)
                 .elect(instance, Elector.USUAL_RETRY);
         if (election instanceof Undecided undecided) {
             throw undecided.failure();
@@ -97,10 +99,10 @@ public final class ClusterJobs {
         if (!(election instanceof Elected)) {
             return false;
         }
-        Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty(), Optional.empty());
+        Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
         JobPlan plan = new JobPlan(job, Optional.of(current), false, recording);
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        Optional<RunResult> result = new CoordinatedRun(jobs.get(), plan, instance.id(), shutdown)
+        Optional<RunResult> result = new CoordinatedRun(jobs.get(), plan, instance.id(), shutdown, Timeline.system())
                 .run(Turn.NOW, mayRetry -> run(block, current, failure));
         if (failure.get() instanceof Error error) {
             throw error;
@@ -114,10 +116,11 @@ public final class ClusterJobs {
     /** Elects the master of a fleet, to which this instance need not belong. It fails if the master cannot be determined. */
     public MasterElection election(String fleet) {
         Fleet nodes = fleet(fleet);
+        FleetReader reader = new FleetReader(nodes);
         return Retry.withBackoff(Duration.ofSeconds(2), Duration.ofSeconds(10))
                 .when(failure -> failure.exit() == ExitCode.TEMPORARY)
                 .within(Elector.USUAL_RETRY)
-                .get(() -> MasterElection.of(nodes.health(aws.get(), self), null, null)
+                .get(() -> MasterElection.of(reader.health(aws.get(), self), null, null)
                         .certain());
     }
 
@@ -140,8 +143,8 @@ public final class ClusterJobs {
 
     /** Returns the jobs that are failed, lost or overdue, sorted by name. It fails if a status is malformed. */
     public List<FailedJob> failedJobs(String store) {
-        JobStore.Listing<Job> jobs =
-                StoreRetry.despiteSignals().get(store(store).get()::jobs);
+        JobStore.Listing<Job> jobs = JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode())
+                .get(store(store).get()::jobs);
         if (!jobs.malformed().isEmpty()) {
             throw jobs.malformed().get(0);
         }
@@ -165,7 +168,7 @@ public final class ClusterJobs {
             return () -> new EtcdJobStore(etcd.get());
         }
         S3StoreSettings settings = S3StoreSettings.parse("the store", name, new S3Options());
-        return () -> new S3JobStore(aws.get(), settings);
+        return () -> new S3JobStore(aws.get(), settings, Timeline.system());
     }
 
     private static Fleet fleet(String text) {

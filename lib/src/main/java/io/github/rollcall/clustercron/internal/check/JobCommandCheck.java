@@ -1,6 +1,11 @@
 package io.github.rollcall.clustercron.internal.check;
 
+import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.clustercron.internal.command.JobCommand;
+import io.github.rollcall.clustercron.internal.command.RemoteWork;
+import io.github.rollcall.clustercron.internal.command.SearchPath;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
@@ -10,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,10 +27,45 @@ public final class JobCommandCheck {
     /** The kernel reads this much of a script's first line. */
     private static final int FIRST_LINE_BYTES = 256;
 
-    private static final String CRON_PATH = "/usr/bin:/bin";
+    private static final SearchPath CRON_PATH = new SearchPath("/usr/bin:/bin");
     private static final String SETSID = "/usr/bin/setsid";
 
     private JobCommandCheck() {}
+
+    /**
+     * Adds the rows for a command, or none if there is nothing to run.
+     *
+     * @param timeout the value of {@code --timeout}
+     */
+    public static void add(Checklist list, JobCommand command, Optional<Duration> timeout) {
+        command.programs()
+                .forEach(name ->
+                        list.add("command", () -> of(name, command.path().value())));
+        syntax(command).ifPresent(finding -> list.report("command line", finding));
+        command.remoteWork().forEach(work -> list.report("work elsewhere", remote(work, timeout)));
+    }
+
+    private static Optional<Finding> syntax(JobCommand command) {
+        return command.shellSyntax()
+                .map(text -> Finding.ok(
+                        command.words().get(0) + " runs the whole line, because it contains " + Printable.quote(text)))
+                .or(() -> command.doubt().map(doubt -> Finding.warning(doubt, JobCommand.REMEDY)))
+                .or(() -> command.operatorArgument()
+                        .map(text -> Finding.warning(
+                                Printable.quote(text) + " is passed as an argument, and no shell interprets it",
+                                "write sh -c 'COMMAND' if it is meant for a shell")));
+    }
+
+    private static Finding remote(RemoteWork work, Optional<Duration> timeout) {
+        Optional<Duration> limit = work.limit().filter(time -> timeout.isEmpty() || time.compareTo(timeout.get()) < 0);
+        return limit.isPresent()
+                ? Finding.ok(work.client() + " only starts the work, which has its own limit of "
+                        + Durations.format(limit.get()))
+                : Finding.warning(
+                        work.client()
+                                + " only starts the work, so --timeout and signals may not stop it, and runs can overlap",
+                        "limit the work where it runs, to less than --timeout, as in 'docker exec NAME timeout -k 10 45m COMMAND'");
+    }
 
     /**
      * Looks the command up as a run does.
@@ -32,46 +73,34 @@ public final class JobCommandCheck {
      * @param path the value of PATH
      */
     public static Finding of(String name, String path) {
-        if (!isExecutable(Path.of(SETSID))) {
+        if (!SearchPath.isExecutable(Path.of(SETSID))) {
             return failed(SETSID + " is missing, and it starts every command", "install util-linux");
         }
         try {
-            return lookUp(name, path);
+            return lookUp(name, new SearchPath(path));
         } catch (InvalidPathException e) {
             return Finding.notChecked("the name or PATH is not valid in this locale");
         }
     }
 
-    private static Finding lookUp(String name, String path) {
-        List<Path> found = candidates(name, path);
+    private static Finding lookUp(String name, SearchPath path) {
+        List<Path> found = path.candidates(name);
         if (found.isEmpty()) {
             return failed(
                     Printable.quote(name) + " does not exist" + (name.contains("/") ? "" : " in PATH"),
                     "install it, or give its full path");
         }
-        Optional<Path> program =
-                found.stream().filter(JobCommandCheck::isExecutable).findFirst();
+        Optional<Path> program = found.stream().filter(SearchPath::isExecutable).findFirst();
         if (program.isEmpty()) {
             return failed(found.get(0) + " is not executable for this user", "check its type, mode and owner");
         }
         boolean dependsOnPath =
-                !name.contains("/") && candidates(name, CRON_PATH).isEmpty();
+                !name.contains("/") && CRON_PATH.candidates(name).isEmpty();
         String note = dependsOnPath ? "; cron finds it only if the crontab sets PATH" : "";
         return interpreterProblem(program.get(), path).orElse(Finding.ok(program.get() + " is executable" + note));
     }
 
-    private static List<Path> candidates(String name, String path) {
-        Stream<String> folders = name.contains("/") ? Stream.of("") : Stream.of(path.split(":", -1));
-        return folders.map(folder -> Path.of(folder, name))
-                .filter(Files::exists)
-                .toList();
-    }
-
-    private static boolean isExecutable(Path file) {
-        return Files.isRegularFile(file) && Files.isExecutable(file);
-    }
-
-    private static Optional<Finding> interpreterProblem(Path program, String path) {
+    private static Optional<Finding> interpreterProblem(Path program, SearchPath path) {
         String line;
         try (InputStream in = Files.newInputStream(program)) {
             line = new String(in.readNBytes(FIRST_LINE_BYTES), StandardCharsets.UTF_8).split("[\n\0]", 2)[0];
@@ -88,8 +117,7 @@ public final class JobCommandCheck {
         String[] words = line.substring(2).strip().split("[ \t]+", -1);
         boolean usesEnv = words[0].endsWith("/env") && words.length == 2 && words[1].matches("\\w[\\w.+-]*");
         return (usesEnv ? Stream.of(words) : Stream.of(words[0]))
-                .filter(word ->
-                        !word.isEmpty() && candidates(word, path).stream().noneMatch(JobCommandCheck::isExecutable))
+                .filter(word -> !word.isEmpty() && !path.hasProgram(word))
                 .findFirst()
                 .map(word -> failed(
                         "the interpreter " + Printable.quote(word) + " of " + program + " is missing or not executable",

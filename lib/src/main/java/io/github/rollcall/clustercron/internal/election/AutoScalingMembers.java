@@ -46,9 +46,11 @@ public final class AutoScalingMembers {
     /**
      * Returns the instances of a group.
      *
+     * @param nameOrArn an ARN must be that of a group in the account and the region of the clients
      * @throws RollcallException with {@link ExitCode#CONFIG} if there is no such group
      */
-    public static List<MemberHealth> of(AwsClients aws, String name) {
+    public static List<MemberHealth> of(AwsClients aws, String nameOrArn) {
+        String name = nameOrArn.replaceFirst("^arn:[^:]+:autoscaling:.*?:autoScalingGroupName/", "");
         DescribeAutoScalingGroupsResponse response = AwsErrors.translate(
                 () -> client(aws).describeAutoScalingGroups(request -> request.autoScalingGroupNames(name)));
         if (!response.hasAutoScalingGroups()) {
@@ -56,11 +58,15 @@ public final class AutoScalingMembers {
         }
         AutoScalingGroup group = response.autoScalingGroups().stream()
                 .filter(found -> name.equals(found.autoScalingGroupName()))
+                .filter(found -> name.equals(nameOrArn) || nameOrArn.equals(found.autoScalingGroupARN()))
                 .findFirst()
                 .orElseThrow(() -> new RollcallException(
                         ExitCode.CONFIG,
-                        "not found: there is no Auto Scaling group " + Printable.quote(name) + " in " + aws.region()
-                                + "; check the name and the region"));
+                        "not found: there is no Auto Scaling group " + Printable.quote(nameOrArn) + " in "
+                                + aws.region()
+                                + (name.equals(nameOrArn)
+                                        ? "; check the name and the region"
+                                        : "; check the ARN and --region, or use the name of the group")));
         return group.instances().stream()
                 .map(instance ->
                         member(instance.instanceId(), instance.lifecycleStateAsString(), instance.healthStatus()))

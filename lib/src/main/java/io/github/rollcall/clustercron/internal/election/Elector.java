@@ -10,11 +10,14 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -49,22 +52,30 @@ public final class Elector {
      */
     public ElectionResult elect(InstanceIdentity self, Duration retryFor) {
         long giveUpAt = shutdown.nanoTime() + retryFor.toNanos();
-        Log log = Log.of(fleet);
-        ElectionResult result = attempt(self);
-        for (int failures = 1; isTemporary(result); failures++) {
-            Duration delay = RETRY.delay(failures);
-            if (giveUpAt - shutdown.nanoTime() <= delay.toNanos()) {
-                break;
-            }
-            if (failures == 1 && result instanceof Undecided undecided) {
-                log.warn(undecided.failure().getMessage() + "; retrying");
-            }
-            if (!shutdown.sleepUnlessStopped(delay)) {
-                break;
-            }
-            result = combine(result, attempt(self));
+        AtomicReference<@Nullable ElectionResult> latest = new AtomicReference<>();
+        Retry retry = Retry.withDelays(RETRY::delay)
+                .when(failure -> failure.exit() == ExitCode.TEMPORARY)
+                .within(retryFor)
+                // No wait ends after the deadline.
+                .clock(
+                        shutdown::nanoTime,
+                        delay -> giveUpAt - shutdown.nanoTime() > delay.toNanos() && shutdown.sleepUnlessStopped(delay))
+                .logging(new OutageLog(Log.of(fleet)));
+        try {
+            return retry.get(() -> {
+                ElectionResult result = combine(latest.get(), attempt(self));
+                latest.set(result);
+                if (result instanceof Undecided undecided) {
+                    throw undecided.failure();
+                }
+                return result;
+            });
+        } catch (RollcallException cause) {
+            RollcallException failure = new RollcallException(cause.exit(), fleet + ": " + cause.getMessage(), cause);
+            return latest.get() instanceof InDoubt doubt
+                    ? new InDoubt(doubt.election(), failure)
+                    : new Unavailable(failure);
         }
-        return withSubject(result);
     }
 
     private ElectionResult attempt(InstanceIdentity self) {
@@ -81,24 +92,10 @@ public final class Elector {
         }
     }
 
-    private static boolean isTemporary(ElectionResult result) {
-        return result instanceof Undecided undecided && undecided.failure().exit() == ExitCode.TEMPORARY;
-    }
-
     /** Keeps the members of an earlier response if the later request failed. They show whether this node is in service. */
-    private static ElectionResult combine(ElectionResult earlier, ElectionResult later) {
+    private static ElectionResult combine(@Nullable ElectionResult earlier, ElectionResult later) {
         return earlier instanceof InDoubt doubt && later instanceof Unavailable unavailable
                 ? new InDoubt(doubt.election(), unavailable.failure())
                 : later;
-    }
-
-    /** Names the fleet in the message of a failure. */
-    private ElectionResult withSubject(ElectionResult result) {
-        if (!(result instanceof Undecided undecided)) {
-            return result;
-        }
-        RollcallException cause = undecided.failure();
-        RollcallException failure = new RollcallException(cause.exit(), fleet + ": " + cause.getMessage(), cause);
-        return result instanceof InDoubt doubt ? new InDoubt(doubt.election(), failure) : new Unavailable(failure);
     }
 }

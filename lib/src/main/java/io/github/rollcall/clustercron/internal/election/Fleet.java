@@ -1,13 +1,8 @@
 package io.github.rollcall.clustercron.internal.election;
 
-import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
-import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The nodes among which the master is elected: the members of a load balancer, a target group or an Auto Scaling group. */
@@ -29,23 +24,6 @@ public record Fleet(Kind kind, String name) {
     /** Returns true for {@code asg self}, which is the group of this instance. */
     public boolean isOwnGroup() {
         return kind == Kind.asg && name.equals("self");
-    }
-
-    /**
-     * Reads the health of the members from AWS.
-     *
-     * @param self is called only for {@code asg self}
-     * @throws RollcallException if a request fails
-     */
-    public List<MemberHealth> health(AwsClients aws, Supplier<InstanceIdentity> self) {
-        if (kind == Kind.asg) {
-            return AutoScalingMembers.of(
-                    aws,
-                    isOwnGroup() ? AutoScalingMembers.groupOf(aws, self.get().id()) : name);
-        }
-        return kind == Kind.elb
-                ? ClassicLoadBalancer.named(aws, name).health()
-                : TargetGroupClient.health(aws, TargetGroupClient.Ref.parse(name));
     }
 
     /** Returns the subject of log lines, such as {@code elb/web} or {@code alb/api:8080}. */

@@ -6,12 +6,15 @@ import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.history.StoredJson;
 import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.store.Heartbeat;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.Recording;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,8 @@ import org.jspecify.annotations.NullMarked;
 public final class EtcdJobStore implements JobStore {
     /** Longer than a restart of etcd, and short enough that a job that runs every minute skips at most one run after a crash. */
     static final Duration TTL = Duration.ofSeconds(30);
+
+    static final Heartbeat HEARTBEAT = new Heartbeat(Duration.ofSeconds(5), TTL);
 
     private final EtcdConnection etcd;
 
@@ -54,8 +59,8 @@ public final class EtcdJobStore implements JobStore {
     }
 
     @Override
-    public Recorder recorder(RunIdentity run, Optional<Slot> slot, Recording recording) {
-        return new EtcdRecorder(etcd, run, recording, TTL);
+    public Recorder recorder(RunIdentity run, Instant start, Optional<Slot> slot, Recording recording) {
+        return new EtcdRecorder(etcd, run, start, recording, HEARTBEAT);
     }
 
     @Override
@@ -141,14 +146,26 @@ public final class EtcdJobStore implements JobStore {
         etcd.transaction().delete(JobKeys.of(job).paused()).commit();
     }
 
+    /** The status is deleted last, so that the command can be repeated if it is interrupted. */
     @Override
     public void forget(String job) {
         JobKeys keys = JobKeys.of(job);
-        etcd.transaction()
-                .delete(keys.status())
-                .delete(keys.paused())
-                .deleteAll(keys.historyPrefix())
-                .commit();
+        deleteHistory(etcd, keys);
+        etcd.transaction().delete(keys.status()).delete(keys.paused()).commit();
+    }
+
+    /** Deletes only the keys that are named after a run. */
+    static void deleteHistory(EtcdConnection etcd, JobKeys keys) {
+        List<String> own = etcd.all(keys.historyPrefix()).stream()
+                .map(EtcdEntry::key)
+                .filter(key ->
+                        RunIdentity.isId(key.substring(keys.historyPrefix().length())))
+                .toList();
+        for (int from = 0; from < own.size(); from += EtcdTransaction.MOST) {
+            EtcdTransaction deletion = etcd.transaction();
+            own.stream().skip(from).limit(EtcdTransaction.MOST).forEach(deletion::delete);
+            deletion.commit();
+        }
     }
 
     static <T extends Record> T read(EtcdEntry entry, Class<T> type) {

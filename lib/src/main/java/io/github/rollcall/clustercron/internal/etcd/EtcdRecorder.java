@@ -5,9 +5,9 @@ import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.history.StoredJson;
 import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.store.Heartbeat;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.Recording;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one run to the history of its job in etcd. A leased key shows that the run is alive. Thread-safe. */
+/** Writes one run to the history of its job in etcd. A leased key shows that the run is alive. Not thread-safe. */
 @NullMarked
 final class EtcdRecorder implements JobStore.Recorder {
     private static final int ATTEMPTS_ON_CONFLICT = 20;
@@ -33,51 +33,41 @@ final class EtcdRecorder implements JobStore.Recorder {
     private final LeasedLock running;
     private final RunRecord started;
     private final Recording recording;
+    private final Heartbeat heartbeat;
     private final Log log = Log.of("history");
-    private volatile boolean isStartRecorded;
+    private boolean isStartRecorded;
 
-    /**
-     * Creates the recorder for a run that starts now.
-     *
-     * @param ttl how long the run counts as running after its node has died
-     */
-    EtcdRecorder(EtcdConnection etcd, RunIdentity run, Recording recording, Duration ttl) {
+    EtcdRecorder(EtcdConnection etcd, RunIdentity run, Instant start, Recording recording, Heartbeat heartbeat) {
         this.etcd = etcd;
         this.keys = JobKeys.of(run.job());
-        this.running = new LeasedLock(etcd, keys.running(run.run()), run.toJson(), ttl);
-        this.started = new RunRecord(run.run(), run.instance(), StoredJson.now(), null);
+        this.running = new LeasedLock(etcd, keys.running(run.run()), run.toJson(), heartbeat.lostAfter());
+        this.started = new RunRecord(run.run(), run.instance(), start, null);
         this.recording = recording;
+        this.heartbeat = heartbeat;
     }
 
     @Override
-    public void recordStart() {
-        try {
-            writeStartIfAlive(running.tryAcquire());
-        } catch (RollcallException e) {
-            log.warn("could not record the start of the run: " + e.getMessage());
-        }
-        running.keepRenewed(outcome -> {
-            try {
-                writeStartIfAlive(outcome);
-            } catch (RollcallException e) {
-                log.debug("could not record that the run is going: " + e.getMessage());
-            }
-        });
+    public Heartbeat heartbeat() {
+        return heartbeat;
     }
 
     /** A reader must never find a started run without its leased key, because it would report the run as lost. */
-    private void writeStartIfAlive(LeasedLock.Outcome outcome) {
-        if (!isStartRecorded && outcome instanceof LeasedLock.Acquired) {
+    @Override
+    public void confirmAlive() {
+        if (running.tryAcquire() instanceof LeasedLock.Acquired && !isStartRecorded) {
             write(started);
             isStartRecorded = true;
         }
     }
 
     @Override
-    public void recordEnd(RunResult result, StoreRetry retry) {
-        running.stopRenewing();
-        retry.runOrWarn("could not record the result in the history", () -> write(started.ended(result)));
-        retry.runOrWarn("could not delete " + keys.running(started.run()) + ", which will expire", running::release);
+    public void recordEnd(RunResult result) {
+        write(started.ended(result));
+    }
+
+    @Override
+    public void cleanUp() {
+        running.release();
     }
 
     /** Updates the status and the history in one transaction. It is safe to repeat after a lost response. */
@@ -97,7 +87,7 @@ final class EtcdRecorder implements JobStore.Recorder {
         Optional<JobStatus> readable = stored.flatMap(this::parse);
         if (stored.isPresent() && readable.isEmpty()) {
             // Only the status lists these keys, so nothing would ever delete them.
-            etcd.deleteAll(keys.historyPrefix());
+            EtcdJobStore.deleteHistory(etcd, keys);
         }
         JobStatus before = readable.orElseGet(() -> JobStatus.before(run));
         // A run that outlasted a whole history of newer runs is not added again.

@@ -2,10 +2,8 @@ package io.github.rollcall.clustercron.internal.etcd;
 
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.store.JobStore;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.internal.lock.LeasedLock;
-import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import java.time.Duration;
@@ -16,7 +14,6 @@ import org.jspecify.annotations.NullMarked;
 final class OverlapLock implements JobStore.Lock {
     private final String job;
     private final LeasedLock key;
-    private final Duration ttl;
     private final Log log = Log.of("clustercron");
     private final OutageLog outage = new OutageLog(log);
     private volatile boolean isLost;
@@ -24,12 +21,11 @@ final class OverlapLock implements JobStore.Lock {
     OverlapLock(EtcdConnection etcd, RunIdentity run, Duration ttl) {
         this.job = run.job();
         this.key = new LeasedLock(etcd, JobKeys.of(job).lock(), run.toJson(), ttl);
-        this.ttl = ttl;
     }
 
     @Override
-    public boolean acquire(StoreRetry retry) {
-        if (!tryAcquire(retry)) {
+    public boolean acquire() {
+        if (!tryAcquire()) {
             return false;
         }
         key.keepRenewed(this::renewed);
@@ -37,12 +33,12 @@ final class OverlapLock implements JobStore.Lock {
     }
 
     @Override
-    public boolean isHeld(StoreRetry retry) {
-        return key.isHeld() || tryAcquire(retry);
+    public boolean isHeld() {
+        return key.isHeld() || tryAcquire();
     }
 
-    private boolean tryAcquire(StoreRetry retry) {
-        if (retry.get(() -> key.tryAcquire()) instanceof LeasedLock.HeldBy other) {
+    private boolean tryAcquire() {
+        if (key.tryAcquire() instanceof LeasedLock.HeldBy other) {
             log.info("not run: an earlier run is still going", "job", job, "by", other.holder());
             return false;
         }
@@ -62,7 +58,7 @@ final class OverlapLock implements JobStore.Lock {
     }
 
     @Override
-    public void release(StoreRetry retry) {
-        retry.runOrWarn("could not release the lock, which expires in " + Durations.format(ttl), key::release);
+    public void release() {
+        key.release();
     }
 }

@@ -80,6 +80,7 @@ public final class JobReport {
         row.addProperty("attempts", end.map(RunRecord.End::attempts).orElse(null));
         row.addProperty(
                 "durationSeconds", end.map(e -> seconds(e.durationMillis())).orElse(null));
+        row.addProperty("timedOut", end.map(RunRecord.End::timedOut).orElse(null));
         return row;
     }
 
@@ -96,7 +97,16 @@ public final class JobReport {
                     end.map(e -> String.valueOf(e.exit())).orElse(""),
                     job.stateOf(run).label());
         }
-        return table.toString();
+        return table + timeouts(runs);
+    }
+
+    /** The columns are an interface, so the runs that timed out are named below the table. */
+    private static String timeouts(List<RunRecord> runs) {
+        String lines = runs.stream()
+                .filter(run -> run.end() != null && run.end().timedOut())
+                .map(run -> "The run at " + time(run.started()) + " timed out.\n")
+                .collect(Collectors.joining());
+        return lines.isEmpty() ? "" : "\n" + lines;
     }
 
     /** Returns the kept output below a heading. Its lines are indented, so that they cannot imitate a row or a heading. */

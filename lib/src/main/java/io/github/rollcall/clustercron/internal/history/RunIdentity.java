@@ -19,6 +19,11 @@ public record RunIdentity(String job, String run, String instance, long pid) {
         return new RunIdentity(job, run, instance, ProcessHandle.current().pid());
     }
 
+    /** Returns true if a text has the form of the ID of a run. */
+    public static boolean isId(String text) {
+        return text.matches("[0-9a-f]{16}");
+    }
+
     public String toJson() {
         return StoredJson.write(this);
     }

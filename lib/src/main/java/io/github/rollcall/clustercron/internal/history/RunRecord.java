@@ -18,8 +18,9 @@ public record RunRecord(String run, String instance, Instant started, @Nullable 
      * How the run ended.
      *
      * @param output null if no output was kept
+     * @param timedOut true if {@code --timeout} stopped the run. Versions before 0.5.0 do not record it.
      */
-    public record End(int exit, int attempts, long durationMillis, @Nullable String output) {}
+    public record End(int exit, int attempts, long durationMillis, @Nullable String output, boolean timedOut) {}
 
     public RunRecord {
         Objects.requireNonNull(run);
@@ -29,7 +30,7 @@ public record RunRecord(String run, String instance, Instant started, @Nullable 
 
     public RunRecord ended(RunResult result) {
         String output = result.output().isEmpty() ? null : result.output();
-        End how = new End(result.exit(), result.attempts(), result.duration().toMillis(), output);
+        End how = new End(result.exit(), result.attempts(), result.duration().toMillis(), output, result.hasTimedOut());
         return new RunRecord(run, instance, started, how);
     }
 
@@ -42,6 +43,9 @@ public record RunRecord(String run, String instance, Instant started, @Nullable 
         return end == null
                 ? this
                 : new RunRecord(
-                        run, instance, started, new End(end.exit(), end.attempts(), end.durationMillis(), output));
+                        run,
+                        instance,
+                        started,
+                        new End(end.exit(), end.attempts(), end.durationMillis(), output, end.timedOut()));
     }
 }

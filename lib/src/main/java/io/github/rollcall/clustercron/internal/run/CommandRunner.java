@@ -115,7 +115,7 @@ public final class CommandRunner {
         processes = null;
         guard.release();
         reportFailure(result);
-        return result;
+        return hasTimedOut ? result.timedOut(settings.timeoutExitCode().orElse(result.exit())) : result;
     }
 
     private RunResult attempts(RunProcesses all, BooleanSupplier mayRetry, long begin) {

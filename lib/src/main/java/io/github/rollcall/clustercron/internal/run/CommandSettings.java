@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron.internal.run;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -11,10 +12,16 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param words the command and its arguments, or an empty list if there is nothing to run
  * @param timeout the limit for all attempts together
+ * @param timeoutExitCode replaces the exit code of a run that timed out
  */
 @NullMarked
 public record CommandSettings(
-        List<String> words, Set<Feature> features, Optional<Duration> timeout, int retries, Duration retryDelay) {
+        List<String> words,
+        Set<Feature> features,
+        Optional<Duration> timeout,
+        OptionalInt timeoutExitCode,
+        int retries,
+        Duration retryDelay) {
     /** An option that is either on or off. */
     public enum Feature {
         SHOW_OUTPUT,

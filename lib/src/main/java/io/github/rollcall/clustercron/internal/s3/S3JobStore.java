@@ -13,6 +13,7 @@ import io.github.rollcall.clustercron.internal.store.Recording;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +27,11 @@ public final class S3JobStore implements JobStore {
     private final StoreObjects objects;
     private final S3StoreSettings settings;
     private final StoreLayout location;
+    private final InstantSource clock;
 
     /** Creates the store without sending a request. */
-    public S3JobStore(AwsClients aws, S3StoreSettings settings) {
+    public S3JobStore(AwsClients aws, S3StoreSettings settings, InstantSource clock) {
+        this.clock = clock;
         this.objects = new StoreObjects(aws, settings);
         this.settings = settings;
         this.location = settings.layout();
@@ -55,8 +58,8 @@ public final class S3JobStore implements JobStore {
     }
 
     @Override
-    public Recorder recorder(RunIdentity run, Optional<Slot> slot, Recording recording) {
-        return new S3Recorder(objects, run, slot, recording);
+    public Recorder recorder(RunIdentity run, Instant start, Optional<Slot> slot, Recording recording) {
+        return new S3Recorder(objects, clock, run, start, slot, recording);
     }
 
     @Override
@@ -106,7 +109,7 @@ public final class S3JobStore implements JobStore {
     }
 
     private Job job(String name, boolean isPaused) {
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         Optional<JobDocument> document = document(name).filter(found -> !found.hasExpired(now));
         Set<String> alive = document.map(found -> found.aliveRuns(now)).orElse(Set.of());
         return new Job(name, document.map(JobDocument::status), isPaused, alive);
@@ -145,15 +148,8 @@ public final class S3JobStore implements JobStore {
         objects.delete(location.paused(job));
     }
 
-    /** The status is deleted last, so that the command can be repeated if it is interrupted. */
     @Override
     public void forget(String job) {
-        deleteOutputs(objects, job);
-        objects.delete(location.paused(job));
-        objects.delete(location.status(job));
-    }
-
-    static void deleteOutputs(StoreObjects objects, String job) {
-        objects.list(objects.location().outputs(job)).forEach(entry -> objects.delete(entry.key()));
+        new JobObjects(objects, job).deleteAll();
     }
 }

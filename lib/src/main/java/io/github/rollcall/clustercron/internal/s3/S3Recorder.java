@@ -7,46 +7,39 @@ import io.github.rollcall.clustercron.internal.history.StoredJson;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.s3.JobDocument.RunEntry;
 import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.store.Heartbeat;
 import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.Recording;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
-import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Shutdown;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Writes one run to the history of its job in S3. S3 has no leases, so the record says when the run counts as lost: after its
- * timeout, or else at the end of its slot. A run that is still going then postpones that time. Thread-safe.
+ * Writes one run to the history of its job in S3. S3 has no leases, so the record says when the run counts as lost, and each
+ * heartbeat postpones that time. Not thread-safe.
  */
 @NullMarked
 final class S3Recorder implements JobStore.Recorder {
     private static final int ATTEMPTS_ON_CONFLICT = 20;
 
-    /** The time to stop a command that has timed out, and to record its end. */
-    private static final Duration AFTER_TIMEOUT = Duration.ofSeconds(15);
-
-    private static final Duration EXTENSION = Duration.ofMinutes(2);
-    private static final Duration EXTEND_BEFORE = Duration.ofMinutes(1);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    /** Each heartbeat costs two requests, so they are as rare as the limit allows. */
+    private static final Heartbeat HEARTBEAT = new Heartbeat(Heartbeat.LONGEST.dividedBy(2), Heartbeat.LONGEST);
 
     private final StoreObjects objects;
+    private final InstantSource clock;
     private final String job;
     private final String key;
     private final Optional<Slot> slot;
     private final Recording recording;
     private final RunRecord started;
-    private final Shutdown ended = Shutdown.byCode();
+    private final JobObjects own;
     private final Log log = Log.of("history");
     /** The runs that have left the history, and whose output must be deleted. */
     private final Set<String> dropped = new HashSet<>();
@@ -55,87 +48,54 @@ final class S3Recorder implements JobStore.Recorder {
     private boolean isStartRecorded;
     private boolean isFirstRunOfDay;
 
-    S3Recorder(StoreObjects objects, RunIdentity run, Optional<Slot> slot, Recording recording) {
+    S3Recorder(
+            StoreObjects objects,
+            InstantSource clock,
+            RunIdentity run,
+            Instant start,
+            Optional<Slot> slot,
+            Recording recording) {
         this.objects = objects;
+        this.clock = clock;
         this.job = run.job();
         this.key = objects.location().status(job);
         this.slot = slot;
         this.recording = recording;
-        Instant now = StoredJson.now();
-        started = new RunRecord(run.run(), run.instance(), now, null);
-        lostAt = recording
-                .timeout()
-                .map(timeout -> now.plus(timeout).plus(AFTER_TIMEOUT))
-                .or(() -> slot.map(Slot::end))
-                .orElse(now.plus(EXTENSION));
+        started = new RunRecord(run.run(), run.instance(), start, null);
+        own = new JobObjects(objects, job);
+        lostAt = start;
     }
 
     @Override
-    public synchronized void recordStart() {
-        try {
-            writeAlive(lostAt);
-        } catch (RollcallException e) {
-            log.warn("could not record the start of the run: " + e.getMessage());
-        }
-        new DaemonThreads("history").newThread(this::keepAlive).start();
+    public Heartbeat heartbeat() {
+        return HEARTBEAT;
     }
 
-    private void keepAlive() {
-        Duration delay = untilNextWrite();
-        while (ended.sleepUnlessStopped(delay)) {
-            try {
-                extend();
-                delay = untilNextWrite();
-            } catch (RollcallException e) {
-                log.debug("could not record that the run is going: " + e.getMessage());
-                delay = RETRY_DELAY;
-            }
-        }
-    }
-
-    /** The next write is due one minute before the run would count as lost, or after nine tenths of a shorter time. */
-    private synchronized Duration untilNextWrite() {
-        if (!isStartRecorded) {
-            return RETRY_DELAY;
-        }
-        Duration left = Duration.between(Instant.now(), lostAt);
-        boolean isAmple = left.compareTo(EXTEND_BEFORE.plus(RETRY_DELAY)) > 0;
-        // A run with a timeout ends in time, unless its command cannot be killed.
-        return recording.timeout().isPresent() ? left : left.minus(isAmple ? EXTEND_BEFORE : left.dividedBy(10));
-    }
-
-    private synchronized void extend() {
-        if (!ended.isRequested()) {
-            writeAlive(
-                    isStartRecorded
-                            ? Collections.max(List.of(lostAt, StoredJson.now().plus(EXTENSION)))
-                            : lostAt);
-        }
-    }
-
-    private void writeAlive(Instant until) {
-        write(new RunEntry(started, until, false));
-        lostAt = until;
+    @Override
+    public void confirmAlive() {
+        lostAt = now().plus(HEARTBEAT.lostAfter());
+        write(new RunEntry(started, lostAt, false));
         isStartRecorded = true;
     }
 
     @Override
-    public synchronized void recordEnd(RunResult result, StoreRetry retry) {
-        ended.request("ended");
+    public void recordEnd(RunResult result) {
         RunEntry entry = new RunEntry(
                 started.ended(result).withoutOutput(), lostAt, !result.output().isEmpty());
-        String outputs = objects.location().outputs(job);
-        retry.runOrWarn("could not record the result in the history", () -> {
-            // The output is written second, so that it never exists without a record that leads to its deletion.
-            if (write(entry) && entry.hasOutput()) {
-                objects.write(outputs + entry.id(), result.output());
-            }
-        });
-        // The next run repeats the sweep, so it is not worth a retry.
-        StoreRetry.within(Duration.ZERO, ended).runOrWarn("could not delete old records", () -> {
-            dropped.forEach(run -> objects.delete(outputs + run));
-            new Sweep(objects, job, slot).run(isFirstRunOfDay ? Sweep.Scope.ALL_JOBS : Sweep.Scope.THIS_JOB);
-        });
+        // The output is written second, so that it never exists without a record that leads to its deletion.
+        if (write(entry) && entry.hasOutput()) {
+            own.writeOutput(entry.id(), result.output());
+        }
+    }
+
+    @Override
+    public void cleanUp() {
+        dropped.forEach(own::deleteOutput);
+        new Sweep(objects, job, slot).run(isFirstRunOfDay ? Sweep.Scope.ALL_JOBS : Sweep.Scope.THIS_JOB);
+    }
+
+    private Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
     }
 
     /** Updates the job's document. Returns false if the history does not list the run afterwards. */
@@ -154,7 +114,7 @@ final class S3Recorder implements JobStore.Recorder {
             }
             // A run that outlasted a whole history of newer runs is not added again.
             JobDocument added = isStartRecorded && readable.isPresent() ? before : before.withStart(entry.run());
-            JobDocument after = added.with(entry, recording, StoredJson.now());
+            JobDocument after = added.with(entry, recording, now());
             before.entries().stream()
                     .filter(old -> old.hasOutput() && after.entry(old.id()).isEmpty())
                     .forEach(old -> dropped.add(old.id()));
@@ -180,7 +140,7 @@ final class S3Recorder implements JobStore.Recorder {
         } catch (RollcallException e) {
             log.error(e.getMessage() + "; starting a new history");
             // Only the document lists these objects, so nothing would ever delete them.
-            S3JobStore.deleteOutputs(objects, job);
+            own.deleteOutputs(stored.text());
             return Optional.empty();
         }
     }

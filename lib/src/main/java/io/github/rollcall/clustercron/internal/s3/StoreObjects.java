@@ -8,6 +8,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -37,8 +38,12 @@ final class StoreObjects {
         return request("list", prefix, () -> entries(prefix));
     }
 
-    void write(String key, String text) {
-        request("write", key, () -> bucket.write(key, text));
+    Optional<S3Bucket.Head> head(String key) {
+        return request("read", key, () -> bucket.head(key));
+    }
+
+    void write(String key, String text, Map<String, String> metadata) {
+        request("write", key, () -> bucket.write(key, text, metadata));
     }
 
     /** Creates an object. Returns false if it exists, which may be the effect of this very request. */

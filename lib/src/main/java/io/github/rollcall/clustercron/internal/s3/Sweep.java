@@ -58,17 +58,18 @@ final class Sweep {
         Duration ownRetention = slot.map(own -> own.span().retention()).orElse(RETIRED_AFTER);
         for (S3Bucket.Entry entry : slots) {
             Duration age = Duration.between(entry.modified(), now);
-            if (isCandidate(entry, age, entry.key().startsWith(location.slots(job)) ? ownRetention : RETIRED_AFTER)) {
+            if (location.isOfJob(entry.key())
+                    && isCandidate(
+                            entry, age, entry.key().startsWith(location.slots(job)) ? ownRetention : RETIRED_AFTER)) {
                 deleteIf(entry.key(), S3Claim.Value.class, claim -> age.toSeconds() > claim.keepSeconds());
             }
         }
         for (S3Bucket.Entry entry : jobs) {
             Optional<String> other =
                     location.jobOf(entry.key()).filter(name -> entry.key().equals(location.status(name)));
-            if (other.isPresent()
-                    && isCandidate(entry, Duration.between(entry.modified(), now), RETIRED_AFTER)
-                    && deleteIf(entry.key(), JobDocument.class, document -> document.hasExpired(now))) {
-                S3JobStore.deleteOutputs(objects, other.get());
+            if (other.isPresent() && isCandidate(entry, Duration.between(entry.modified(), now), RETIRED_AFTER)) {
+                deleteIf(entry.key(), JobDocument.class, document -> document.hasExpired(now))
+                        .ifPresent(status -> new JobObjects(objects, other.get()).deleteOutputs(status.text()));
             }
         }
     }
@@ -78,19 +79,20 @@ final class Sweep {
         return deletions < MOST_DELETIONS && entry.modified().isAfter(Instant.EPOCH) && age.compareTo(leastAge) > 0;
     }
 
-    private <T extends Record> boolean deleteIf(String key, Class<T> type, Predicate<T> hasExpired) {
+    /** Returns the object if it was deleted. */
+    private <T extends Record> Optional<S3Bucket.Text> deleteIf(String key, Class<T> type, Predicate<T> hasExpired) {
         try {
             Optional<S3Bucket.Text> stored = objects.read(key);
             boolean isDeleted = stored.isPresent()
                     && hasExpired.test(objects.parse(key, stored.get(), type))
                     && objects.delete(key, stored.get());
             deletions += isDeleted ? 1 : 0;
-            return isDeleted;
+            return isDeleted ? stored : Optional.empty();
         } catch (RollcallException e) {
             if (e.exit() != ExitCode.DATA) {
                 throw e;
             }
-            return false;
+            return Optional.empty();
         }
     }
 }

@@ -9,9 +9,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface SlotLength {
     /** What is wrong with a length for which {@link #isAboutAMonth} is true. */
-    String MONTH_PROBLEM = "a --slot of 28 to 31 days does not follow the calendar, so a monthly job can skip a month";
+    String MONTH_PROBLEM = "a --slot of 29 to 31 days does not follow the calendar, so a monthly job can skip a month";
 
-    String MONTH_REMEDY = "use --slot 1mo";
+    String MONTH_REMEDY = "use --slot 1mo, and pause the job until the next month if it has run in this one";
 
     /** Returns the length of the shortest slot. */
     Duration shortest();
@@ -68,10 +68,10 @@ public sealed interface SlotLength {
         }
     }
 
-    /** Returns true if this is a fixed length that was probably meant as a month. */
+    /** Returns true if this is a fixed length that was probably meant as a month. Four weeks are a schedule of their own. */
     default boolean isAboutAMonth() {
         return this instanceof Fixed
-                && shortest().compareTo(Duration.ofDays(28)) >= 0
+                && shortest().compareTo(Duration.ofDays(28)) > 0
                 && shortest().compareTo(Duration.ofDays(31)) <= 0;
     }
 
@@ -90,6 +90,10 @@ public sealed interface SlotLength {
             }
             return new Months(Integer.parseInt(count));
         }
-        return new Fixed(Durations.parse(text));
+        try {
+            return new Fixed(Durations.parse(text));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + ", or calendar months such as 1mo", e);
+        }
     }
 }

@@ -2,12 +2,15 @@ package io.github.rollcall.clustercron.internal.store;
 
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -37,16 +40,18 @@ public final class CoordinatedRun {
     private final Optional<SlotClaim> claim;
     private final Optional<JobStore.Lock> lock;
     private final Shutdown shutdown;
+    private final Timeline timeline;
     private final Log log = Log.of("clustercron");
     private Access access = Access.ALLOWED;
 
-    public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown) {
+    public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown, Timeline timeline) {
+        this.timeline = timeline;
         this.store = store;
         this.plan = plan;
         this.shutdown = shutdown;
         RunIdentity run = RunIdentity.create(plan.job(), instance);
         identity = run;
-        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, shutdown));
+        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, shutdown, timeline));
         lock = plan.isExclusive() ? Optional.of(store.lock(run)) : Optional.empty();
     }
 
@@ -63,44 +68,47 @@ public final class CoordinatedRun {
             isAdmitted = admit(turn);
         } finally {
             if (!isAdmitted) {
-                release(StoreRetry.despiteSignals());
+                release(despiteSignals());
             }
         }
         if (!isAdmitted) {
             return Optional.empty();
         }
-        Optional<JobStore.Recorder> recorder = access == Access.ALLOWED
-                ? Optional.of(store.recorder(identity, plan.slot(), plan.recording()))
-                : Optional.empty();
-        recorder.ifPresent(JobStore.Recorder::recordStart);
+        Optional<RunReporter> reporter = access == Access.ALLOWED ? Optional.of(reporter()) : Optional.empty();
+        reporter.ifPresent(RunReporter::started);
         Supplier<RunResult> attempts = () -> command.apply(this::mayRetry);
         RunResult result = claim.map(c -> c.run(attempts)).orElseGet(attempts);
 
         // These steps share one deadline, so an outage delays the exit only once.
-        StoreRetry retry = StoreRetry.despiteSignals();
+        Retry retry = despiteSignals();
         release(retry);
-        claim.ifPresent(c -> c.recordEnd(result, retry));
-        recorder.ifPresent(r -> r.recordEnd(result, retry));
+        claim.ifPresent(c -> runOrWarn(retry, "could not record the end of the run", () -> c.recordEnd(result)));
+        reporter.ifPresent(r -> r.ended(result, retry));
         return Optional.of(result);
+    }
+
+    private RunReporter reporter() {
+        Instant start = timeline.instant().truncatedTo(ChronoUnit.MILLIS);
+        return new RunReporter(store.recorder(identity, start, plan.slot(), plan.recording()), timeline);
     }
 
     /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
     private boolean admit(Turn turn) {
-        boolean standsBy = turn.opensAt().isAfter(Instant.now());
+        boolean standsBy = turn.opensAt().isAfter(timeline.instant());
         if (standsBy && isPausedAsFarAsKnown()) {
             return false;
         }
         return claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)
                 && turn.isEligible().getAsBoolean()
                 && !isPaused(retry())
-                && lock.map(l -> l.acquire(retry())).orElse(true)
+                && lock.map(l -> retry().get(l::acquire)).orElse(true)
                 && claim.map(SlotClaim::claim).orElse(true)
                 && holdsLock()
                 && !shutdown.isRequested();
     }
 
     private boolean holdsLock() {
-        return lock.map(l -> l.isHeld(retry())).orElse(true);
+        return lock.map(l -> retry().get(l::isHeld)).orElse(true);
     }
 
     /** A retry needs the lock if there is one. Otherwise an outage of the store does not prevent it. */
@@ -116,14 +124,14 @@ public final class CoordinatedRun {
     /** Returns false if the store does not respond after a brief retry. */
     private boolean isPausedAsFarAsKnown() {
         try {
-            return isPaused(StoreRetry.within(Duration.ofSeconds(1), shutdown));
+            return isPaused(JobStore.retry(Duration.ofSeconds(1), shutdown));
         } catch (RollcallException e) {
             log.debug("could not check whether the job is paused: " + e.getMessage());
             return false;
         }
     }
 
-    private boolean isPaused(StoreRetry retry) {
+    private boolean isPaused(Retry retry) {
         if (access == Access.SLOTS_ONLY) {
             return false;
         }
@@ -146,12 +154,29 @@ public final class CoordinatedRun {
         return isPaused;
     }
 
-    private void release(StoreRetry retry) {
-        claim.ifPresent(c -> c.releaseIfUnused(retry));
-        lock.ifPresent(l -> l.release(retry));
+    private void release(Retry retry) {
+        claim.ifPresent(c -> runOrWarn(retry, "could not release the slot", c::releaseIfUnused));
+        lock.ifPresent(l -> runOrWarn(retry, "could not release the lock, which will expire", l::release));
     }
 
-    private StoreRetry retry() {
-        return StoreRetry.within(StoreRetry.USUAL, shutdown);
+    private Retry retry() {
+        return JobStore.retry(JobStore.USUAL_RETRY, shutdown);
+    }
+
+    /** A signal does not stop the requests that record or release something. */
+    private Retry despiteSignals() {
+        return retry().clock(timeline::nanoTime, delay -> {
+            timeline.await(delay);
+            return true;
+        });
+    }
+
+    /** Sends a request whose failure must not change the result of the job. */
+    private void runOrWarn(Retry retry, String warning, Runnable request) {
+        try {
+            retry.run(request);
+        } catch (RollcallException e) {
+            log.warn(warning + ": " + e.getMessage());
+        }
     }
 }

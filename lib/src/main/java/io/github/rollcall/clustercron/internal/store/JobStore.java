@@ -6,7 +6,13 @@ import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.retry.Retry;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +23,17 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface JobStore {
+    /** This is long enough for a restart of etcd or the election of a leader. */
+    Duration USUAL_RETRY = Duration.ofSeconds(8);
+
+    /** Returns a retry of transient failures, which lasts for the given time after the first failure, or until a signal arrives. */
+    static Retry retry(Duration time, Shutdown shutdown) {
+        return Retry.withBackoff(Duration.ofMillis(200), Duration.ofSeconds(1))
+                .within(time)
+                .until(shutdown)
+                .logging(new OutageLog(Log.of("store")));
+    }
+
     /** Returns {@code etcd} or the URL of the store, for messages. */
     String name();
 
@@ -32,8 +49,8 @@ public interface JobStore {
      */
     Lock lock(RunIdentity run);
 
-    /** Returns the recorder for a run that starts now. */
-    Recorder recorder(RunIdentity run, Optional<Slot> slot, Recording recording);
+    /** Returns the recorder for a run. */
+    Recorder recorder(RunIdentity run, Instant start, Optional<Slot> slot, Recording recording);
 
     /** Returns true if a job with slots runs without its pause and history when access to these is denied. */
     boolean allowsSlotsOnly();
@@ -57,7 +74,7 @@ public interface JobStore {
 
     void resume(String job);
 
-    /** Deletes the status, the history and the pause of a job. Its slots and its lock stay. */
+    /** Deletes the status, the history and the pause of a job, and nothing that clustercron did not write. Slots and the lock stay. */
     void forget(String job);
 
     /** The records that could be read, and one failure for each malformed record. */
@@ -78,20 +95,26 @@ public interface JobStore {
     /** A lock that at most one run of a job holds, on any node. */
     interface Lock {
         /** Takes the lock and keeps it until {@link #release}. Returns false if another run holds it. */
-        boolean acquire(StoreRetry retry);
+        boolean acquire();
 
         /** Returns true if this run still holds the lock. It sends a request only if the lock may have expired. */
-        boolean isHeld(StoreRetry retry);
+        boolean isHeld();
 
-        /** Releases the lock. A failure is only logged, because the lock then expires. */
-        void release(StoreRetry retry);
+        /** Releases the lock. If that fails, the lock expires. */
+        void release();
     }
 
-    /** Writes one run to the history of its job. A failure is logged as a warning and does not affect the job. */
+    /** Writes one run to the history of its job. {@link RunReporter} decides when, and makes one call at a time. */
     interface Recorder {
-        /** Makes one attempt, so that the command is not delayed. Further attempts run in the background. */
-        void recordStart();
+        /** Returns how often a run confirms that it is alive. */
+        Heartbeat heartbeat();
 
-        void recordEnd(RunResult result, StoreRetry retry);
+        /** Records the start unless it is recorded, and lets the run count as alive for {@link Heartbeat#lostAfter}. */
+        void confirmAlive();
+
+        void recordEnd(RunResult result);
+
+        /** Deletes what is no longer needed after the run. If that fails, it expires, or a later run deletes it. */
+        void cleanUp();
     }
 }

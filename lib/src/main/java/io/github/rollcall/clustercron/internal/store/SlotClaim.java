@@ -10,6 +10,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,10 +31,12 @@ public final class SlotClaim {
     private final Slot slot;
     private final JobStore.Claim claim;
     private final Shutdown shutdown;
+    private final InstantSource clock;
     private final Log log = Log.of("clustercron");
     private boolean isReleasable;
 
-    public SlotClaim(JobStore store, Slot slot, RunIdentity run, Shutdown shutdown) {
+    public SlotClaim(JobStore store, Slot slot, RunIdentity run, Shutdown shutdown, InstantSource clock) {
+        this.clock = clock;
         this.store = store;
         this.slot = slot;
         this.claim = store.claim(slot, run);
@@ -43,9 +46,9 @@ public final class SlotClaim {
     /** Polls the slot until the given time. Returns false as soon as another node has the slot or a signal arrives. */
     public boolean isFreeUntil(Instant opensAt) {
         while (true) {
-            Duration left = max(List.of(Duration.ZERO, Duration.between(Instant.now(), opensAt)));
+            Duration left = max(List.of(Duration.ZERO, Duration.between(clock.instant(), opensAt)));
             Optional<String> holder =
-                    StoreRetry.within(left.plus(StoreRetry.USUAL), shutdown).get(() -> store.holderOf(slot));
+                    JobStore.retry(left.plus(JobStore.USUAL_RETRY), shutdown).get(() -> store.holderOf(slot));
             if (holder.isPresent() || left.isZero()) {
                 holder.ifPresent(this::logTaken);
                 return holder.isEmpty();
@@ -75,9 +78,9 @@ public final class SlotClaim {
      */
     public boolean claim() {
         Duration retryFor =
-                min(List.of(Duration.between(Instant.now(), slot.span().latestStart()), RETRY_CLAIM_FOR));
+                min(List.of(Duration.between(clock.instant(), slot.span().latestStart()), RETRY_CLAIM_FOR));
         isReleasable = true;
-        Optional<String> other = StoreRetry.within(retryFor, shutdown).get(claim::take);
+        Optional<String> other = JobStore.retry(retryFor, shutdown).get(claim::take);
         other.ifPresent(this::logTaken);
         return other.isEmpty();
     }
@@ -92,16 +95,17 @@ public final class SlotClaim {
         return result;
     }
 
-    public void recordEnd(RunResult result, StoreRetry retry) {
+    /** Notes the result in the claim. It makes one attempt. */
+    public void recordEnd(RunResult result) {
         if (result.hasStarted()) {
-            retry.runOrWarn("could not record the end of the run", () -> claim.recordEnd(result));
+            claim.recordEnd(result);
         }
     }
 
-    /** Frees the slot for other nodes if this run claimed it and did not start the command. */
-    public void releaseIfUnused(StoreRetry retry) {
+    /** Frees the slot for other nodes if this run claimed it and did not start the command. It makes one attempt. */
+    public void releaseIfUnused() {
         if (isReleasable) {
-            retry.runOrWarn("could not release the slot", claim::release);
+            claim.release();
             isReleasable = false;
         }
     }

@@ -9,13 +9,17 @@ import io.github.rollcall.clustercron.internal.history.JobState;
 import io.github.rollcall.clustercron.internal.history.JobStatus;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.store.Heartbeat;
+import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.clustercron.internal.store.Recording;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
+import io.github.rollcall.clustercron.internal.store.RunReporter;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,17 +48,24 @@ class EtcdRecorderTest {
         etcd.close();
     }
 
-    private static EtcdRecorder started(EtcdConnection connection, Optional<Duration> retention, Duration ttl) {
-        EtcdRecorder recorder = new EtcdRecorder(
-                connection,
-                RunIdentity.create("report", "i-1"),
-                new Recording(new Expectation.Unchanged(), retention, Optional.empty()),
-                ttl);
-        recorder.recordStart();
-        return recorder;
+    private static RunReporter started(EtcdConnection connection, Optional<Duration> retention, Duration ttl) {
+        RunReporter reporter = reporter(connection, new Recording(new Expectation.Unchanged(), retention), ttl);
+        reporter.started();
+        return reporter;
     }
 
-    private EtcdRecorder started() {
+    private static RunReporter reporter(EtcdConnection connection, Recording recording, Duration ttl) {
+        RunIdentity run = RunIdentity.create("report", "i-1");
+        Heartbeat heartbeat = new Heartbeat(ttl.dividedBy(6), ttl);
+        return new RunReporter(
+                new EtcdRecorder(connection, run, Instant.now(), recording, heartbeat), Timeline.system());
+    }
+
+    private static Retry retry() {
+        return JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode());
+    }
+
+    private RunReporter started() {
         return started(proxied, Optional.empty(), EtcdJobStore.TTL);
     }
 
@@ -65,13 +76,13 @@ class EtcdRecorderTest {
     @Test
     void theLargestHistoryIsBoundedAndCanBeRead() {
         RunResult worst = new RunResult(1, 1, Duration.ZERO, "\u0001".repeat(10_000));
-        EtcdRecorder outlastsAll = started();
+        RunReporter outlastsAll = started();
         for (int i = 0; i < JobStatus.KEPT_RUNS + 3; i++) {
-            started().recordEnd(worst, StoreRetry.despiteSignals());
+            started().ended(worst, retry());
         }
         assertThat(direct.all(keys.historyPrefix())).hasSize(JobStatus.KEPT_RUNS);
 
-        outlastsAll.recordEnd(SUCCESS, StoreRetry.despiteSignals());
+        outlastsAll.ended(SUCCESS, retry());
 
         assertThat(direct.all(keys.historyPrefix())).hasSize(JobStatus.KEPT_RUNS);
         assertThat(job().status().orElseThrow().lastSuccess()).isNotNull();
@@ -81,7 +92,7 @@ class EtcdRecorderTest {
     void aLostResponseDoesNotRecordARunTwice() {
         proxy.pass("kv/txn").loseAnswer("kv/txn").loseAnswer("kv/txn");
 
-        started().recordEnd(SUCCESS, StoreRetry.despiteSignals());
+        started().ended(SUCCESS, retry());
 
         assertThat(job().status().orElseThrow().runs()).hasSize(1);
         assertThat(job().state(Instant.now())).isEqualTo(JobState.OK);
@@ -90,32 +101,22 @@ class EtcdRecorderTest {
     @Test
     void aRunThatIsRecordedMeanwhileIsNotOverwritten() {
         proxy.pass("kv/txn").meanwhile("kv/txn", () -> started(direct, Optional.empty(), EtcdJobStore.TTL)
-                .recordEnd(SUCCESS, StoreRetry.despiteSignals()));
+                .ended(SUCCESS, retry()));
 
-        started().recordEnd(SUCCESS, StoreRetry.despiteSignals());
+        started().ended(SUCCESS, retry());
 
         assertThat(job().status().orElseThrow().runs()).hasSize(2);
     }
 
     @Test
-    void aStartThatFailedIsRecordedInTheBackground() {
-        proxy.loseRequest("kv/txn");
-
-        EtcdRecorder recorder = started(proxied, Optional.empty(), Duration.ofSeconds(12));
-
-        await().atMost(LONG).until(() -> job().state(Instant.now()) == JobState.RUNNING);
-        recorder.recordEnd(SUCCESS, StoreRetry.despiteSignals());
-    }
-
-    @Test
     void aRunIsLostWhenItsNodeStopsRenewing() {
-        EtcdRecorder recorder = started(proxied, Optional.empty(), Duration.ofSeconds(2));
+        RunReporter recorder = started(proxied, Optional.empty(), Duration.ofSeconds(2));
         await().atMost(LONG).until(() -> job().status().isPresent());
 
         proxy.close();
 
         await().atMost(LONG).until(() -> job().state(Instant.now()) == JobState.LOST);
-        recorder.recordEnd(SUCCESS, StoreRetry.within(Duration.ZERO, Shutdown.byCode()));
+        recorder.ended(SUCCESS, JobStore.retry(Duration.ZERO, Shutdown.byCode()));
     }
 
     @ParameterizedTest
@@ -126,13 +127,10 @@ class EtcdRecorderTest {
 
     @Test
     void aRunByHandDoesNotMakeAnExpectedJobExpire() {
-        Recording expected =
-                new Recording(new Expectation.Every(Duration.ofDays(30)), Optional.empty(), Optional.empty());
-        new EtcdRecorder(direct, RunIdentity.create("report", "i-1"), expected, EtcdJobStore.TTL)
-                .recordEnd(SUCCESS, StoreRetry.despiteSignals());
+        Recording expected = new Recording(new Expectation.Every(Duration.ofDays(30)), Optional.empty());
+        reporter(direct, expected, EtcdJobStore.TTL).ended(SUCCESS, retry());
 
-        started(direct, Optional.of(Duration.ofDays(7)), EtcdJobStore.TTL)
-                .recordEnd(SUCCESS, StoreRetry.despiteSignals());
+        started(direct, Optional.of(Duration.ofDays(7)), EtcdJobStore.TTL).ended(SUCCESS, retry());
 
         assertThat(direct.all("/clustercron/")).hasSize(3).allMatch(entry -> entry.lease() == 0);
     }
@@ -140,8 +138,7 @@ class EtcdRecorderTest {
     @Test
     void theRunsOfAnUnnamedJobExpireAndShareALease() {
         for (int i = 0; i < 3; i++) {
-            started(direct, Optional.of(Duration.ofDays(7)), EtcdJobStore.TTL)
-                    .recordEnd(SUCCESS, StoreRetry.despiteSignals());
+            started(direct, Optional.of(Duration.ofDays(7)), EtcdJobStore.TTL).ended(SUCCESS, retry());
         }
 
         List<EtcdEntry> all = direct.all("/clustercron/");

@@ -1,14 +1,17 @@
 package io.github.rollcall.clustercron.internal.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
-import io.github.rollcall.clustercron.internal.store.StoreRetry;
+import io.github.rollcall.clustercron.internal.store.JobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.retry.Retry;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,8 +32,8 @@ class OverlapLockTest {
         return new OverlapLock(connection, RunIdentity.create("import", "i-1"), ttl);
     }
 
-    private static StoreRetry retry() {
-        return StoreRetry.within(LONG, Shutdown.byCode());
+    private static Retry retry() {
+        return JobStore.retry(LONG, Shutdown.byCode());
     }
 
     @Test
@@ -40,16 +43,16 @@ class OverlapLockTest {
                 EtcdConnection direct = etcd.connect()) {
             OverlapLock first = lock(dying, Duration.ofSeconds(6));
             OverlapLock second = lock(direct, EtcdJobStore.TTL);
-            assertThat(first.acquire(retry())).isTrue();
+            assertThat(retry().get(first::acquire)).isTrue();
             // Eight renewals take longer than the TTL.
             await().atMost(LONG).until(() -> proxy.done("kv/txn") > 8);
-            assertThat(second.acquire(retry())).isFalse();
+            assertThat(retry().get(second::acquire)).isFalse();
 
             proxy.close();
 
-            await().atMost(LONG).until(() -> second.acquire(retry()));
-            second.release(retry());
-            first.release(StoreRetry.within(Duration.ZERO, Shutdown.byCode()));
+            await().atMost(LONG).until(() -> retry().get(second::acquire));
+            retry().run(second::release);
+            assertThatThrownBy(first::release).isInstanceOf(RollcallException.class);
         }
     }
 
@@ -60,8 +63,8 @@ class OverlapLockTest {
             proxy.loseAnswer("lease/grant").loseAnswer("kv/txn").loseAnswer("lease/revoke");
             OverlapLock lock = lock(connection, EtcdJobStore.TTL);
 
-            assertThat(lock.acquire(retry())).isTrue();
-            lock.release(retry());
+            assertThat(retry().get(lock::acquire)).isTrue();
+            retry().run(lock::release);
 
             assertThat(etcd.all(KEY)).isEmpty();
         }

@@ -1,0 +1,322 @@
+package io.github.rollcall.clustercron;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.s3.S3Options;
+import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
+import io.github.rollcall.clustercron.internal.history.Expectation;
+import io.github.rollcall.clustercron.internal.history.JobState;
+import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.s3.S3JobStore;
+import io.github.rollcall.clustercron.internal.s3.S3StoreSettings;
+import io.github.rollcall.clustercron.internal.slot.Slot;
+import io.github.rollcall.clustercron.internal.slot.SlotLength;
+import io.github.rollcall.clustercron.internal.store.CoordinatedRun;
+import io.github.rollcall.clustercron.internal.store.CoordinatedRun.Turn;
+import io.github.rollcall.clustercron.internal.store.JobPlan;
+import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.store.Recording;
+import io.github.rollcall.clustercron.internal.store.RunReporter;
+import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs one table of cases against both stores, on a simulated clock and without a server. {@link StoreContract} uses real servers. */
+class StoreRulesTest {
+    private static final String JOB = "report";
+    private static final RunResult SUCCESS = new RunResult(0, 1, ZERO, "");
+
+    abstract static class Cases {
+        final Simulation time = new Simulation(1);
+        final Simulation.Host clock = time.host();
+        final List<String> ran = new ArrayList<>();
+        volatile boolean isDown;
+        JobStore store;
+
+        @AfterEach
+        void stopNodes() {
+            time.close();
+        }
+
+        private Optional<RunResult> run(
+                Simulation.Host host,
+                String node,
+                String slot,
+                Turn turn,
+                Function<BooleanSupplier, RunResult> command) {
+            Optional<Slot> current = Optional.ofNullable(slot)
+                    .map(length -> Slot.at(clock.instant(), JOB, SlotLength.parse(length), ZoneOffset.UTC));
+            JobPlan plan =
+                    new JobPlan(JOB, current, false, new Recording(new Expectation.Unchanged(), Optional.empty()));
+            return new CoordinatedRun(store, plan, node, host.shutdown(), host).run(turn, mayRetry -> {
+                ran.add(node);
+                return command.apply(mayRetry);
+            });
+        }
+
+        Optional<RunResult> run(String node, Turn turn, Function<BooleanSupplier, RunResult> command) {
+            return run(time.host(), node, "1h", turn, command);
+        }
+
+        Optional<RunResult> run(String node) {
+            return run(node, Turn.NOW, mayRetry -> SUCCESS);
+        }
+
+        /** Starts a run in the background, and returns its node. */
+        Simulation.Host start(String slot, Duration length) {
+            Simulation.Host host = time.host();
+            host.start(
+                    "job",
+                    () -> run(host, "i-1", slot, Turn.NOW, mayRetry -> {
+                        host.await(length);
+                        return SUCCESS;
+                    }));
+            time.sleep(ofSeconds(1));
+            return host;
+        }
+
+        JobState state() {
+            return store.job(JOB).state(clock.instant());
+        }
+
+        @Test
+        void aSlotRunsOnceAndTheNextSlotIsFree() {
+            run("i-1");
+            run("i-2");
+            time.sleep(ofMinutes(60));
+            run("i-3");
+
+            assertThat(ran).containsExactly("i-1", "i-3");
+        }
+
+        @Test
+        void aNodeThatLosesTheClaimAfterSeeingAFreeSlotRunsNothing() {
+            Turn overtaken = new Turn(clock.instant(), () -> run("i-winner").isPresent());
+
+            run("i-loser", overtaken, mayRetry -> SUCCESS);
+            run("i-late");
+
+            assertThat(ran).containsExactly("i-winner");
+        }
+
+        @Test
+        void aPausedJobDoesNotRunAndLeavesItsSlotFree() {
+            store.pause(JOB, "{}");
+            run("i-1");
+            store.resume(JOB);
+            run("i-2");
+
+            assertThat(ran).containsExactly("i-2");
+        }
+
+        @Test
+        void aPauseDuringTheGracePeriodStopsAStandby() {
+            time.after(ofSeconds(5), () -> store.pause(JOB, "{}"));
+
+            assertThat(run("i-2", new Turn(clock.instant().plusSeconds(10), () -> true), mayRetry -> SUCCESS))
+                    .isEmpty();
+        }
+
+        @Test
+        void aPauseDuringARunStopsItsRetries() {
+            List<Boolean> allowed = new ArrayList<>();
+            run("i-1", Turn.NOW, mayRetry -> {
+                allowed.add(mayRetry.getAsBoolean());
+                store.pause(JOB, "{}");
+                allowed.add(mayRetry.getAsBoolean());
+                return SUCCESS;
+            });
+
+            assertThat(allowed).containsExactly(true, false);
+        }
+
+        @Test
+        void aStandbyRunsOnlyAfterTheGracePeriodAndOnlyIfItIsEligible() {
+            run("i-2", new Turn(clock.instant().plusSeconds(10), () -> false), mayRetry -> SUCCESS);
+            run("i-3", new Turn(clock.instant().plusSeconds(10), () -> true), mayRetry -> SUCCESS);
+
+            assertThat(ran).containsExactly("i-3");
+            assertThat(time.elapsed()).isEqualTo(ofSeconds(20));
+        }
+
+        @ParameterizedTest(name = "{0} attempts")
+        @CsvSource({"0, true", "1, false"})
+        void aSlotIsReleasedOnlyIfTheCommandDidNotStart(int attempts, boolean isFree) {
+            run("i-1", Turn.NOW, mayRetry -> new RunResult(127, attempts, ZERO, ""));
+
+            assertThat(state()).isEqualTo(JobState.FAILED);
+            assertThat(run("i-2").isPresent()).isEqualTo(isFree);
+        }
+
+        @Test
+        void aNodeThatCannotReachTheStoreRunsNothing() {
+            Turn beforeOutage = new Turn(clock.instant(), () -> {
+                isDown = true;
+                return true;
+            });
+
+            assertThatThrownBy(() -> run("i-1", beforeOutage, mayRetry -> SUCCESS))
+                    .isInstanceOf(RollcallException.class);
+            assertThat(ran).isEmpty();
+        }
+
+        @ParameterizedTest(name = "slot {0}, killed after {1} s")
+        @CsvSource({"1mo, 0", "1h, 58", "1h, 61", "1m, 200", ", 0", ", 200"})
+        void aDeadRunIsLostWithinTwoMinutes(String slot, int seconds) {
+            Simulation.Host node = start(slot, Duration.ofDays(40));
+            time.sleep(ofSeconds(seconds));
+            assertThat(state()).isEqualTo(JobState.RUNNING);
+
+            node.kill();
+            time.sleep(ofMinutes(2));
+
+            assertThat(state()).isEqualTo(JobState.LOST);
+        }
+
+        @Test
+        void aLivingRunIsNeverLostAndItsEndIsFinal() {
+            start("1m", ofMinutes(5));
+            for (int i = 0; i < 29; i++) {
+                time.sleep(ofSeconds(10));
+                assertThat(state()).as("after %s", time.elapsed()).isEqualTo(JobState.RUNNING);
+            }
+
+            time.sleep(ofMinutes(5));
+            assertThat(state()).isEqualTo(JobState.OK);
+        }
+
+        @Test
+        void aRunIsAliveAgainSoonAfterAnOutage() {
+            start("1h", ofMinutes(30));
+            isDown = true;
+            time.sleep(ofMinutes(3));
+            isDown = false;
+            time.sleep(ofSeconds(6));
+
+            assertThat(state()).isEqualTo(JobState.RUNNING);
+        }
+
+        @Test
+        void aStartThatFailedIsRecordedInTheBackground() {
+            Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
+            RunIdentity run = RunIdentity.create(JOB, "i-1");
+            isDown = true;
+            new RunReporter(store.recorder(run, clock.instant(), Optional.empty(), recording), clock).started();
+            isDown = false;
+            time.sleep(ofSeconds(6));
+
+            assertThat(state()).isEqualTo(JobState.RUNNING);
+        }
+
+        @Test
+        void aHeartbeatDoesNotBringAForgottenJobBack() {
+            start("1h", ofMinutes(2));
+            store.forget(JOB);
+            time.sleep(ofMinutes(3));
+
+            assertThat(store.jobs().found()).isEmpty();
+            assertThat(run("i-2")).as("the slot stays taken").isEmpty();
+        }
+    }
+
+    @Nested
+    class InEtcd extends Cases {
+        private MemoryEtcd etcd;
+        private EtcdConnection connection;
+
+        @BeforeEach
+        void open() throws IOException {
+            etcd = new MemoryEtcd(time::nanoTime, () -> isDown);
+            connection = EtcdServer.connect(etcd.url());
+            store = new EtcdJobStore(connection);
+        }
+
+        @AfterEach
+        void close() {
+            connection.close();
+            etcd.close();
+        }
+
+        @Test
+        void forgetKeepsAKeyThatIsNotARun() {
+            run("i-1");
+            connection
+                    .transaction()
+                    .put("/clustercron/.history/report/notes", "text")
+                    .commit();
+
+            store.forget(JOB);
+
+            assertThat(connection.all("/clustercron/."))
+                    .singleElement()
+                    .asString()
+                    .contains("notes");
+        }
+    }
+
+    @Nested
+    class InS3 extends Cases {
+        private MemoryBucket bucket;
+
+        @BeforeEach
+        void open() throws IOException {
+            bucket = new MemoryBucket(clock, () -> isDown);
+            Map<String, String> variables = Map.of(
+                    "AWS_ACCESS_KEY_ID",
+                    "AKIAROLLCALLTEST",
+                    "AWS_SECRET_ACCESS_KEY",
+                    "test",
+                    "AWS_EC2_METADATA_DISABLED",
+                    "true");
+            AwsClients aws = new AwsClients(
+                    new AwsClients.Settings("us-east-1", bucket.url(), ofSeconds(30), 0),
+                    new InstanceMetadataClient(variables),
+                    variables);
+            store = new S3JobStore(
+                    aws,
+                    S3StoreSettings.parse("--store", "s3://" + MemoryBucket.NAME + "/cron", new S3Options()),
+                    clock);
+        }
+
+        @AfterEach
+        void close() {
+            bucket.close();
+        }
+
+        @ParameterizedTest(name = "{0} s")
+        @CsvSource({"0, 2", "59, 2", "61, 3", "150, 4"})
+        void onlyARunOfMoreThanAMinuteSendsHeartbeats(int seconds, long writes) {
+            start("1h", ofSeconds(seconds));
+            time.sleep(ofMinutes(10));
+
+            assertThat(bucket.requests().stream()
+                            .collect(Collectors.groupingBy(Function.identity(), Collectors.counting())))
+                    .containsEntry("PUT cron/jobs/report/status", writes)
+                    .containsEntry("GET cron/jobs/report/status", writes);
+        }
+    }
+}
