@@ -49,6 +49,7 @@ class DrainNode extends Tool {
         Rollcall rc = Rollcall.of(aws);
         List<Registration> members = vpc == null ? rc.registrations(instance) : rc.registrations(instance, vpc);
         if (members.isEmpty()) {
+            // If an earlier run took it out, the search has logged how to bring it back.
             throw new RollcallException(ExitCode.CONFIG, instance + " is in no load balancer of this region");
         }
         rc.takeOut(members, timeout);

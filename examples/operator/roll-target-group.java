@@ -13,7 +13,9 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,8 +26,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "roll-target-group",
         description =
-                "Drains one member of a target group at a time, runs COMMAND, and registers the member again. Stops"
-                        + " at the first command that fails, and leaves that member deregistered.")
+                "Drains one instance of a target group at a time, on all its ports, runs COMMAND, and registers the"
+                        + " instance again. Stops at the first command that fails, and leaves that instance"
+                        + " deregistered. The next run starts with that instance.")
 class RollTargetGroup extends Tool {
     @Parameters(
             index = "0",
@@ -55,27 +58,30 @@ class RollTargetGroup extends Tool {
     @Override
     public Integer call() {
         Rollcall rc = Rollcall.of(aws);
-        List<Registration> members = rc.members("tg/" + group);
+        String name = group.contains("/") ? group : "tg/" + group;
+        // The members that an earlier run left out come first in this list.
+        List<Registration> members = rc.members(name);
         if (members.isEmpty()) {
             throw new RollcallException(ExitCode.CONFIG, group + " has no members");
         }
+        List<String> leftOut =
+                rc.leftOut(name).stream().map(Registration::member).toList();
         for (Registration member : members) {
-            if (!member.isHealthy()) {
-                throw new RollcallException(
-                        ExitCode.TEMPORARY,
-                        member.member() + " is " + member.state().words() + ": nothing was done");
+            if (!member.isHealthy() && !leftOut.contains(member.member())) {
+                throw new RollcallException(ExitCode.TEMPORARY, member + ": nothing was done");
             }
         }
-        members.forEach(member -> rc.whileOut(List.of(member), timeout, () -> deploy(rc, member)));
+        members.stream()
+                .collect(Collectors.groupingBy(Registration::id, LinkedHashMap::new, Collectors.toList()))
+                .forEach((id, ports) -> rc.whileOut(ports, timeout, () -> deploy(rc, id)));
         return ExitCode.OK;
     }
 
-    private void deploy(Rollcall rc, Registration member) {
+    private void deploy(Rollcall rc, String id) {
         try {
-            rc.run(command.stream().map(word -> word.replace("{}", member.id())).toArray(String[]::new));
+            rc.run(command.stream().map(word -> word.replace("{}", id)).toArray(String[]::new));
         } catch (RollcallException e) {
-            throw new RollcallException(
-                    ExitCode.TEMPORARY, e.getMessage() + ": " + member.member() + " stays out of " + group, e);
+            throw new RollcallException(ExitCode.TEMPORARY, e.getMessage() + ": " + id + " stays out of " + group, e);
         }
     }
 }

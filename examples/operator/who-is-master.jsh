@@ -1,5 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-// Shows clustercron's master of each classic load balancer. Usage: who-is-master.jsh LOAD_BALANCER...
+// Shows clustercron's master of each fleet. A name without a prefix, such as tg/, is a classic load balancer.
+// Usage: who-is-master.jsh FLEET...
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.5.0@pom
 //DEPS io.github.rollcall:rollcall-all:0.5.0
@@ -18,12 +19,13 @@ try {
 
 var rc = Rollcall.open()
 var table = new TextTable("LOAD BALANCER", "MASTER", "WHY")
-for (String name : args) {
+for (String given : args) {
+    String name = given.contains("/") ? given : "elb/" + given;
     try {
-        Master master = rc.master("elb/" + name);
-        table.row("elb/" + name, master.id().orElse(null), master.reason());
+        Master master = rc.master(name);
+        table.row(name, master.id().orElse(null), master.reason());
     } catch (RollcallException e) {
-        table.row("elb/" + name, "?", e.getMessage());
+        table.row(name, "?", e.getMessage());
     }
 }
 System.out.print(table)

@@ -16,6 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record Registration(String balancer, String id, @Nullable Integer port, State state, String reason) {
+    /**
+     * Returns a member that is expected to be in service, for {@link Rollcall#putBack}. In a target group, it has the port that
+     * follows the group's name, or else the group's own port.
+     */
+    public static Registration of(String balancer, String id) {
+        return new Registration(balancer, id, null, State.IN_SERVICE, "");
+    }
+
+    /** Returns a member of a target group that is expected to be in service on this port. */
+    public static Registration of(String balancer, String id, int port) {
+        return new Registration(balancer, id, port, State.IN_SERVICE, "");
+    }
+
     /** Returns true if the member is in service. A member whose health is unknown is not healthy. */
     public boolean isHealthy() {
         return state == State.IN_SERVICE;

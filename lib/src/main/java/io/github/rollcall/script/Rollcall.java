@@ -4,14 +4,12 @@ import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.clustercron.internal.ClusterJobs;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
-import io.github.rollcall.script.internal.access.Balancers;
 import io.github.rollcall.script.internal.access.Clients;
 import io.github.rollcall.script.internal.access.Commands;
 import io.github.rollcall.script.internal.access.Keys;
 import io.github.rollcall.script.internal.access.Notices;
 import io.github.rollcall.script.internal.access.ScriptOptions;
-import io.github.rollcall.script.internal.access.Traffic;
-import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.script.internal.traffic.BalancerName;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
@@ -33,7 +31,8 @@ import org.jspecify.annotations.NullMarked;
  * rc.unhealthy("tg/api").forEach(System.out::println);
  * }</pre>
  *
- * <p>A load balancer is named {@code elb/NAME}, and a target group {@code tg/NAME} or {@code tg/NAME:PORT}. Every method throws a
+ * <p>A load balancer is named {@code elb/NAME}, and a target group {@code tg/NAME} or {@code tg/NAME:PORT}. The prefixes
+ * {@code alb/} and {@code nlb/} mean the same as {@code tg/}. Every method throws a
  * {@link RollcallException} if it cannot confirm its result. Connections are made at their first use, and they do not keep a
  * script from exiting. This class is thread-safe.
  */
@@ -95,69 +94,101 @@ public final class Rollcall implements AutoCloseable {
         return options.identity().instance().id();
     }
 
-    /** Returns the members of a load balancer or target group, including those that are draining. */
+    /**
+     * Returns the members of a load balancer or target group, including those that are draining. The members of {@link #leftOut}
+     * come first, so that a loop over this list continues where an interrupted run stopped.
+     */
     public List<Registration> members(String balancer) {
-        return balancers().members(balancer);
+        return clients.outings().members(balancer);
     }
 
     /** Returns the members that are not in service, including those whose health is unknown. */
     public List<Registration> unhealthy(String balancer) {
-        return members(balancer).stream().filter(member -> !member.isHealthy()).toList();
+        List<Registration> members = members(balancer);
+        if (members.isEmpty()) {
+            Log.of(balancer).warn("has no members");
+        }
+        return members.stream().filter(member -> !member.isHealthy()).toList();
+    }
+
+    /** Returns the members that an earlier run took out with {@code whileOut} and did not get back into service. */
+    public List<Registration> leftOut(String balancer) {
+        return clients.outings().leftOut(balancer);
     }
 
     /**
-     * Returns where an instance or an address is registered in the region. An instance is also found by its primary addresses.
-     * This needs one request for each target group.
+     * Returns where an instance or an address is registered in the region. An instance is also found by its private addresses.
+     * This needs one request for each target group. If you pass the unchanged list to {@code takeOut}, {@code putBack} or
+     * {@code whileOut}, that call also covers the registrations that an interrupted run left out.
      */
     public List<Registration> registrations(String instanceOrAddress) {
-        return balancers().search(instanceOrAddress, Optional.empty());
+        return registrations(instanceOrAddress, "");
     }
 
     /** Returns where an address of this VPC is registered. Use it if the region has target groups in several VPCs. */
     public List<Registration> registrations(String address, String vpc) {
-        return balancers().search(address, Optional.of(vpc));
+        return clients.outings().registrations(address, vpc);
     }
 
     /**
-     * Deregisters members and waits until they are drained. If that fails, the members are not registered again.
+     * Deregisters members and waits until they are drained. If that fails, the members are not registered again. It logs a
+     * warning if no healthy member remains.
      *
-     * @param timeout the longest wait for all members
+     * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
     public void takeOut(List<Registration> members, Duration timeout) {
-        Traffic.takeOut(balancers(), members, timeout);
+        clients.outings().takeOut(members, timeout);
     }
 
     /**
-     * Registers members again, and waits until those that were healthy are in service. Members that were draining stay out.
+     * Registers members, and waits until those that were healthy are in service. Members that were draining stay out, unless a
+     * script took them out.
      *
-     * @param timeout the longest wait for all members
+     * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
     public void putBack(List<Registration> members, Duration timeout) {
-        Traffic.putBack(balancers(), members, timeout);
+        clients.outings().putBack(members, timeout);
     }
 
     /**
-     * Runs a block while an instance is out of every load balancer, with waits of at most 10 minutes.
+     * Registers an instance or address wherever a script of this user took it out, even if that script was killed. It waits for at
+     * most 10 minutes.
+     *
+     * @throws RollcallException with 78 if nothing is recorded and the instance is not in service
+     */
+    public void putBack(String instance) {
+        clients.outings().putBack(instance, WAIT);
+    }
+
+    /**
+     * Runs a block while an instance is out of every load balancer, with a timeout of 10 minutes.
+     *
+     * @see #whileOut(String, Duration, Block)
+     */
+    public void whileOut(String instance, Block block) {
+        whileOut(instance, WAIT, block);
+    }
+
+    /**
+     * Runs a block while an instance is out of every load balancer. It continues with an instance that an earlier call left out.
      *
      * @throws RollcallException with 78 if the instance is in no load balancer
      * @see #whileOut(List, Duration, Block)
      */
-    public void whileOut(String instance, Block block) {
-        List<Registration> members = registrations(instance);
-        if (members.isEmpty()) {
-            throw new RollcallException(ExitCode.CONFIG, instance + " is in no load balancer of this region");
-        }
-        whileOut(members, WAIT, block);
+    public void whileOut(String instance, Duration timeout, Block block) {
+        clients.outings().whileOut(instance, timeout, () -> Commands.run(block));
     }
 
     /**
-     * Takes members out, waits for the drain, runs a block, and puts them back. If the drain fails, the block does not run and the
-     * members are registered again. If the block fails, they stay out.
+     * Takes members out, waits for the drain, runs a block, and puts them back. If the drain fails or a signal arrives during it,
+     * the block does not run and the members are registered again. If the block fails, they stay out.
      *
-     * @param timeout the longest wait for the drain, and again for the return to service
+     * @param timeout the longest time for each step: a request with its retries, the drain, and the return to service
+     * @throws RollcallException with 75 if only unhealthy members would remain, or if a member was registered again during the
+     *     block; with 78 if the list is empty
      */
     public void whileOut(List<Registration> members, Duration timeout, Block block) {
-        Traffic.whileOut(balancers(), members, timeout, () -> Commands.run(block));
+        clients.outings().whileOut(members, timeout, () -> Commands.run(block));
     }
 
     /**
@@ -183,7 +214,7 @@ public final class Rollcall implements AutoCloseable {
      * @param fleet a load balancer, a target group, {@code asg/NAME}, or {@code asg/self} for this instance's Auto Scaling group
      */
     public Master master(String fleet) {
-        MasterElection election = jobs().election(fleet);
+        MasterElection election = jobs().election(fleet(fleet));
         return election.master() == null
                 ? new Master(Optional.empty(), election.summary())
                 : new Master(Optional.of(election.master()), election.rule());
@@ -198,7 +229,7 @@ public final class Rollcall implements AutoCloseable {
      * @return true if the block ran, and false if it is not this node's turn
      */
     public boolean onMaster(String fleet, String job, Duration slot, Block block) {
-        return jobs().runOnce(fleet, options.store(), job, slot, () -> Commands.run(block));
+        return jobs().runOnce(fleet(fleet), options.store(), job, slot, () -> Commands.run(block));
     }
 
     /** Returns clustercron's jobs that are failed, lost or overdue, sorted by name. */
@@ -262,8 +293,8 @@ public final class Rollcall implements AutoCloseable {
         return "Rollcall " + Tool.version();
     }
 
-    private Balancers balancers() {
-        return new Balancers(clients.aws());
+    private String fleet(String name) {
+        return BalancerName.ofFleet(name, () -> clients.aws().region());
     }
 
     private ClusterJobs jobs() {

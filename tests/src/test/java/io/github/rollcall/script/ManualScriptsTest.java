@@ -54,6 +54,7 @@ class ManualScriptsTest {
     }
 
     private InProcess shell(String name, String... args) throws IOException {
+        variables.put("XDG_STATE_HOME", folder.toString());
         Path script = ManualBlocks.save("// " + name, folder.resolve(name));
         String open = variables.entrySet().stream()
                 .map(entry -> '"' + entry.getKey() + "\", \"" + entry.getValue() + '"')

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.tool.RollcallException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -17,6 +21,7 @@ import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.model.Instance;
+import software.amazon.awssdk.services.ec2.model.NetworkInterface;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 class RollcallTest {
@@ -97,6 +102,50 @@ class RollcallTest {
                     .registrations(instance.instanceId());
 
             assertThat(found).extracting(Registration::balancer).containsOnly("tg/" + byAddress, "tg/" + byId);
+        }
+    }
+
+    @Test
+    void anInstanceIsAlsoFoundByTheAddressOfASecondInterface() {
+        try (Moto moto = Moto.start()) {
+            Instance instance = moto.instance();
+            NetworkInterface card = moto.ec2
+                    .createNetworkInterface(request -> request.subnetId(instance.subnetId()))
+                    .networkInterface();
+            moto.ec2.attachNetworkInterface(request -> request.instanceId(instance.instanceId())
+                    .networkInterfaceId(card.networkInterfaceId())
+                    .deviceIndex(1));
+            String group = moto.targetGroup(TargetTypeEnum.IP);
+            moto.elbv2.registerTargets(request ->
+                    request.targetGroupArn(moto.arn(group)).targets(target -> target.id(card.privateIpAddress())));
+
+            List<Registration> found = Rollcall.open(NOWHERE, "--endpoint-url=" + moto.url(), "--aws-timeout=60s")
+                    .registrations(instance.instanceId());
+
+            assertThat(found).extracting(Registration::id).containsExactly(card.privateIpAddress());
+        }
+    }
+
+    @Test
+    void everyMethodAcceptsTheSameNamesForATargetGroup() {
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer api = aws.targetGroup("api").with("i-1");
+            Rollcall here = Rollcall.open(NOWHERE, "--endpoint-url=" + aws.url(), "--aws-timeout=60s");
+            for (String name :
+                    List.of("tg/api", "alb/api", "NLB/api:8080", "alb/us-east-1/api", "tg/" + api.arn(), api.arn())) {
+                assertThat(here.members(name)).extracting(Registration::member).containsExactly("i-1:8080");
+                assertThat(here.master(name).id()).as(name).contains("i-1");
+            }
+            assertFails(64, "--region", () -> here.members("alb/eu-west-1/api"));
+        }
+    }
+
+    @Test
+    void anEmptyStoreIsReported() {
+        try (EtcdServer etcd = EtcdServer.start();
+                Rollcall here = Rollcall.open(NOWHERE, "--endpoints=" + etcd.url())) {
+            assertThat(InProcess.logOf(() -> assertThat(here.failedJobs()).isEmpty()))
+                    .contains("warning: no job is recorded in etcd");
         }
     }
 

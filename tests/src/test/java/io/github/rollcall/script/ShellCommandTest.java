@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Runs scripts through {@code ./jbang}, with only the dependencies that {@code rollcall-all} brings. */
@@ -32,8 +34,23 @@ class ShellCommandTest {
                 .args("unhealthy.jsh", "tg/" + moto.targetGroup(TargetTypeEnum.INSTANCE))
                 .start(folder, "");
 
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.out() + run.err()).isEmpty();
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(run.err()).contains("has no members").hasLineCount(1);
+        assertThat(run.out()).isEmpty();
+    }
+
+    /** The first script has no //DEPS, and the second requires the first release that has a shell. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0.4.0"})
+    void aJshFileHasTheEntryPointWithoutTheWordShell(String version) throws IOException {
+        String dependencies = version.isEmpty() ? "" : DEPS.replace(ToolRunner.version(), version);
+        Path script = Files.writeString(
+                folder.resolve("task.jsh"), dependencies + "System.out.println(rc)\nrc.run(\"sh\", \"-c\", args[0])\n");
+
+        Run run = ToolRunner.tool(script.toString()).args("exit 3").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(3);
+        assertThat(run.out()).isEqualTo("Rollcall " + (version.isEmpty() ? ToolRunner.version() : version) + "\n");
     }
 
     @Test

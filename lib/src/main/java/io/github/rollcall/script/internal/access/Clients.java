@@ -2,6 +2,9 @@ package io.github.rollcall.script.internal.access;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.script.internal.traffic.Hosts;
+import io.github.rollcall.script.internal.traffic.Outings;
+import io.github.rollcall.script.internal.traffic.ScriptClock;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +17,7 @@ public final class Clients implements AutoCloseable {
     private final ScriptOptions options;
     private @Nullable AwsClients aws;
     private @Nullable EtcdConnection etcd;
+    private @Nullable Outings outings;
 
     public Clients(ScriptOptions options) {
         this.options = options;
@@ -24,6 +28,13 @@ public final class Clients implements AutoCloseable {
             aws = options.aws().clients();
         }
         return aws;
+    }
+
+    public synchronized Outings outings() {
+        if (outings == null) {
+            outings = new Outings(aws(), Hosts.of(aws()), ScriptClock.system(), options.stateFolder());
+        }
+        return outings;
     }
 
     public synchronized EtcdConnection etcd() {

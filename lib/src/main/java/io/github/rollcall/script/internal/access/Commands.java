@@ -19,7 +19,7 @@ public final class Commands {
         } catch (RuntimeException e) {
             throw e;
         } catch (InterruptedException e) {
-            throw Patience.interrupted(e);
+            throw interrupted(e);
         } catch (Exception e) {
             throw new RollcallException(ExitCode.SOFTWARE, "the block failed: " + e, e);
         }
@@ -39,7 +39,12 @@ public final class Commands {
             }
         } catch (InterruptedException e) {
             process.destroy();
-            throw Patience.interrupted(e);
+            throw interrupted(e);
         }
+    }
+
+    private static RollcallException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new RollcallException(ExitCode.TEMPORARY, "interrupted", cause);
     }
 }

@@ -6,6 +6,8 @@ import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.script.Notice;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +34,10 @@ public final class Notices {
                             absent.reason().toString(), absent.detail(), Optional.ofNullable(absent.deadline()));
                 }
                 shutdown.throwFailure();
-                Patience.sleep(INTERVAL);
+                shutdown.sleep(INTERVAL);
+                if (Thread.currentThread().isInterrupted()) {
+                    throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
+                }
             }
         }
     }

@@ -8,6 +8,7 @@ import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ public final class ScriptOptions extends OptionGroup {
         for (OptionGroup group : groups) {
             if (group instanceof AwsOptions aws) {
                 options.aws = aws;
+                options.readEnvironment(environmentOf(aws));
             } else if (group instanceof EtcdOptions etcd) {
                 options.etcd = etcd;
             } else if (group instanceof IdentityOptions identity) {
@@ -112,6 +114,21 @@ public final class ScriptOptions extends OptionGroup {
                 .or(() -> Optional.ofNullable(environment().get("CLUSTERCRON_STORE")))
                 .filter(url -> !url.isBlank())
                 .orElse("etcd");
+    }
+
+    /** Returns the folder in which scripts record the members that they take out. */
+    public Path stateFolder() {
+        return absolute("XDG_STATE_HOME")
+                .orElseGet(() -> absolute("HOME")
+                        .orElseGet(() -> Path.of(System.getProperty("user.home")))
+                        .resolve(".local/state"))
+                .resolve("rollcall/out");
+    }
+
+    private Optional<Path> absolute(String variable) {
+        return Optional.ofNullable(environment().get(variable))
+                .filter(folder -> folder.startsWith("/"))
+                .map(Path::of);
     }
 
     /** Returns the options of the backups at this URL. */

@@ -1,0 +1,92 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.script.Registration;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A registration that a script took out, or was about to take out.
+ *
+ * @param balancer the {@link Place#name}
+ * @param place the {@link Place#key}
+ * @param owner the instance or address for which it was taken out
+ * @param wasHealthy true if it must be in service again, and false if it only has to be registered
+ * @param isDrained true if the end of the drain was observed
+ * @param isReturning true if a registration was attempted since the last observed drain
+ * @param since the time of the last deregistration
+ */
+@NullMarked
+record Absence(
+        String balancer,
+        String place,
+        Member member,
+        Owner owner,
+        Intent intent,
+        boolean wasHealthy,
+        boolean isDrained,
+        boolean isReturning,
+        Instant since) {
+    /** Whether the member is expected back. */
+    enum Intent {
+        /** {@code whileOut} or {@code putBack} has not finished. */
+        TEMPORARY,
+        /** {@code takeOut} was called, and the member may be meant to stay out. */
+        INDEFINITE
+    }
+
+    /**
+     * An instance or an address.
+     *
+     * @param vpc the VPC that was given with an address, or an empty string
+     */
+    record Owner(String id, String vpc) {}
+
+    static String key(String place, Member member) {
+        return place + " " + member;
+    }
+
+    String key() {
+        return key(place, member);
+    }
+
+    boolean belongsTo(Owner other) {
+        return (owner.id.equals(other.id) || member.id().equals(other.id))
+                && (owner.vpc.isEmpty() || other.vpc.isEmpty() || owner.vpc.equals(other.vpc));
+    }
+
+    boolean isTemporary() {
+        return intent == Intent.TEMPORARY;
+    }
+
+    Absence with(Intent changed) {
+        return new Absence(balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since);
+    }
+
+    Absence deregisteredAt(Instant time) {
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, false, isReturning, time);
+    }
+
+    Absence drained() {
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, true, false, since);
+    }
+
+    Absence returning() {
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, isDrained, true, since);
+    }
+
+    Registration asRegistration() {
+        return new Registration(
+                balancer, member.id(), member.port(), State.ABSENT, "left out by a script; " + remedy());
+    }
+
+    String remedy() {
+        return "to bring it back, run rc.putBack(\"" + owner.id + "\") in the shell";
+    }
+
+    @Override
+    public String toString() {
+        return balancer + " " + member;
+    }
+}

@@ -1,0 +1,118 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
+import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MembershipSearch;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.IpAddress;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.retry.Retry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+
+/** Finds load balancers by name, and the registrations of an instance or an address. */
+@NullMarked
+record Balancers(AwsClients aws, Hosts hosts) {
+    /** A member as AWS has listed it. */
+    record Row(Place place, MemberHealth health) {
+        String key() {
+            return Absence.key(place.key(), health.member());
+        }
+    }
+
+    /** Looks up any name that {@link BalancerName} accepts. */
+    Place named(String typed) {
+        String name = BalancerName.normalize(typed, aws::region);
+        if (name.startsWith(BalancerName.CLASSIC)) {
+            return place(name, ClassicLoadBalancer.named(aws, name.substring(BalancerName.CLASSIC.length())));
+        }
+        TargetGroupClient.Ref ref = TargetGroupClient.Ref.parse(name.substring(BalancerName.GROUP.length()));
+        TargetGroupClient group = TargetGroupClient.find(aws, new TargetGroupClient.Ref(ref.nameOrArn(), null));
+        return new Place(name, group.arn(), group, ref.port());
+    }
+
+    private static Place place(String name, LoadBalancer balancer) {
+        return new Place(name, balancer instanceof TargetGroupClient group ? group.arn() : name, balancer, null);
+    }
+
+    /** Returns the members that the name of the place selects, sorted. */
+    static List<Row> rows(Place place) {
+        return place.balancer().health().stream()
+                .filter(health -> health.state() != MemberHealth.State.ABSENT && place.selects(health.member()))
+                .sorted(Comparator.comparing(health -> health.member().toString()))
+                .map(health -> new Row(place, health))
+                .toList();
+    }
+
+    /** Searches the whole region. An instance is also found by the addresses of all its network interfaces. */
+    List<Row> search(Absence.Owner owner, Retry retry) {
+        if (IpAddress.canonical(owner.id()) != null) {
+            // An empty ID matches nothing, so the address counts only in its own VPC.
+            return search("", Set.of(owner.id()), () -> known(owner.vpc()).or(() -> onlyVpc(owner.id())), retry);
+        }
+        Map<String, Set<String>> addresses = retry.get(() -> hosts.find(owner.id()))
+                .map(Hosts.Host::addresses)
+                .filter(byVpc -> !byVpc.isEmpty())
+                .orElse(Map.of("", Set.of()));
+        Map<String, Row> rows = new LinkedHashMap<>();
+        addresses.forEach((vpc, ofVpc) ->
+                search(owner.id(), ofVpc, () -> known(vpc), retry).forEach(row -> rows.put(row.key(), row)));
+        return List.copyOf(rows.values());
+    }
+
+    private List<Row> search(String id, Set<String> addresses, Supplier<Optional<String>> vpc, Retry retry) {
+        InstanceIdentity identity =
+                new InstanceIdentity(id, addresses.stream().findFirst().orElse(null), null, null);
+        MembershipSearch search = new MembershipSearch(aws, () -> identity, vpc);
+        search.includeAddresses(addresses);
+        Map<String, LoadBalancer> found = new TreeMap<>();
+        retry.run(() -> search.resume(found::put));
+        List<Row> rows = new ArrayList<>();
+        found.forEach(
+                (label, balancer) -> retry.get(() -> rows(place(label.replaceFirst(":\\d+$", ""), balancer))).stream()
+                        .filter(row -> row.health.member().id().equals(id)
+                                || addresses.contains(row.health.member().id()))
+                        .forEach(rows::add));
+        return rows;
+    }
+
+    private static Optional<String> known(String vpc) {
+        return Optional.of(vpc).filter(id -> !id.isEmpty());
+    }
+
+    private Optional<String> onlyVpc(String address) {
+        List<String> vpcs = AwsErrors.translate(() ->
+                aws
+                        .client(ElasticLoadBalancingV2Client.builder())
+                        .describeTargetGroupsPaginator()
+                        .targetGroups()
+                        .stream()
+                        .filter(group -> group.vpcId() != null)
+                        .map(TargetGroup::vpcId)
+                        .distinct()
+                        .toList());
+        if (vpcs.size() > 1) {
+            throw RollcallException.withRemedy(
+                    ExitCode.USAGE,
+                    "the region has target groups in several VPCs, and each VPC can have its own " + address,
+                    "name the VPC, or give the instance ID",
+                    null);
+        }
+        return vpcs.stream().findFirst();
+    }
+}

@@ -1,0 +1,42 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.script.Registration;
+import java.util.AbstractList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The result of a search for an instance or an address. A script sees only what AWS has listed. If the script passes this
+ * list on unchanged, the registrations that an earlier run left out are included in the change.
+ */
+@NullMarked
+final class Found extends AbstractList<Registration> {
+    private final Absence.Owner owner;
+    private final List<Registration> listed;
+    private final List<Absence> leftOut;
+
+    Found(Absence.Owner owner, List<Registration> listed, List<Absence> leftOut) {
+        this.owner = owner;
+        this.listed = List.copyOf(listed);
+        this.leftOut = List.copyOf(leftOut);
+    }
+
+    Absence.Owner owner() {
+        return owner;
+    }
+
+    /** Returns the absences that still applied at the time of the search. */
+    List<Absence> leftOut() {
+        return leftOut;
+    }
+
+    @Override
+    public Registration get(int index) {
+        return listed.get(index);
+    }
+
+    @Override
+    public int size() {
+        return listed.size();
+    }
+}

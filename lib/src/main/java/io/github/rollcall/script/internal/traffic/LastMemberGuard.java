@@ -1,0 +1,161 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.retry.Retry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Applies {@link LastMemberRule} to every load balancer of one call. Not thread-safe. */
+@NullMarked
+final class LastMemberGuard {
+    /** Scripts hold this claim from their check to their record, so that two of them cannot rely on each other. */
+    private static final String CHECKING = "checking";
+
+    /** One load balancer at one moment. */
+    private record View(List<Target> targets, List<MemberHealth> listed, List<Absence> away) {
+        Place place() {
+            return targets.get(0).place();
+        }
+
+        Set<Member> leaving() {
+            return targets.stream().map(Target::member).collect(Collectors.toSet());
+        }
+
+        Verdict verdict() {
+            return LastMemberRule.judge(
+                    listed, leaving(), away.stream().map(Absence::member).collect(Collectors.toSet()));
+        }
+
+        String names() {
+            return targets.stream().map(one -> one.member().toString()).collect(Collectors.joining(", "));
+        }
+
+        /** Describes the other members, each with a leading semicolon. */
+        String others() {
+            StringBuilder text = new StringBuilder();
+            listed.stream()
+                    .filter(one -> !leaving().contains(one.member()))
+                    .limit(5)
+                    .forEach(one -> text.append(
+                            "; " + one.member() + " is " + one.state().words()));
+            away.stream()
+                    .filter(one -> !leaving().contains(one.member()))
+                    .forEach(one -> text.append("; a script took " + one.member() + " out; " + one.remedy()));
+            return text.toString();
+        }
+    }
+
+    private final Absences absences;
+    private final List<List<Target>> byPlace;
+    private final List<List<Target>> covered = new ArrayList<>();
+
+    LastMemberGuard(Absences absences, List<Target> targets) {
+        this.absences = absences;
+        byPlace = List.copyOf(targets.stream()
+                .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+
+    /** Only warns, for {@code takeOut}, whose purpose can be to empty a load balancer. */
+    void warn() {
+        for (List<Target> targets : byPlace) {
+            try {
+                warnIfLast(view(targets));
+            } catch (RollcallException e) {
+                targets.get(0).log().warn("cannot tell whether a healthy member remains: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Waits while another member is about to serve, refuses to take out the last healthy one, and otherwise runs the action. */
+    void admit(Retry retry, Runnable action) {
+        Optional<View> refused = retry.get(() -> {
+            try (Claims claims = new Claims(absences.folder())) {
+                if (!claims.take(CHECKING)) {
+                    throw new RollcallException(ExitCode.TEMPORARY, "another script is about to take a member out");
+                }
+                return decide(byPlace.stream().map(this::view).toList(), action);
+            }
+        });
+        if (refused.isPresent()) {
+            View view = refused.get();
+            throw new RollcallException(
+                    ExitCode.TEMPORARY,
+                    view.place().name() + ": " + view.names() + " is the last healthy member, so it was not taken out"
+                            + view.others() + "; to accept an outage, use takeOut and putBack");
+        }
+    }
+
+    private Optional<View> decide(List<View> views, Runnable action) {
+        for (View view : views) {
+            if (view.verdict() == Verdict.LAST) {
+                return Optional.of(view);
+            }
+            if (view.verdict() == Verdict.NOT_YET) {
+                throw new RollcallException(
+                        ExitCode.TEMPORARY,
+                        view.place().name() + ": no other member than " + view.names() + " is confirmed in service yet"
+                                + view.others());
+            }
+        }
+        for (View view : views) {
+            warnIfLast(view);
+            warnOfOtherPorts(view);
+            if (view.verdict() == Verdict.COVERED
+                    && view.targets.stream()
+                            .anyMatch(one -> one.origin() == Target.Origin.UNRECORDED
+                                    && one.absence().wasHealthy())) {
+                covered.add(view.targets);
+            }
+        }
+        action.run();
+        return Optional.empty();
+    }
+
+    /** Fails if the other members have stopped serving during the drain, for example because of a script on another host. */
+    void confirm(Retry retry) {
+        for (List<Target> targets : covered) {
+            View view = new View(targets, retry.get(targets.get(0).place().balancer()::health), List.of());
+            if (view.verdict() != Verdict.COVERED) {
+                throw new RollcallException(
+                        ExitCode.TEMPORARY,
+                        view.place().name() + ": no other member is healthy after the drain of " + view.names()
+                                + view.others());
+            }
+        }
+    }
+
+    private View view(List<Target> targets) {
+        Place place = targets.get(0).place();
+        List<MemberHealth> listed = place.balancer().health();
+        return new View(targets, listed, absences.in(place, listed));
+    }
+
+    private static void warnIfLast(View view) {
+        if (view.verdict() != Verdict.COVERED && view.verdict() != Verdict.NOT_SERVING) {
+            Log.of(view.place().name())
+                    .warn("no healthy member remains while this one is out" + view.others(), "member", view.names());
+        }
+    }
+
+    private static void warnOfOtherPorts(View view) {
+        Set<String> ids = view.leaving().stream().map(Member::id).collect(Collectors.toSet());
+        view.listed.stream()
+                .filter(one -> one.state() == State.IN_SERVICE)
+                .map(MemberHealth::member)
+                .filter(member -> ids.contains(member.id()) && !view.leaving().contains(member))
+                .forEach(member -> Log.of(view.place().name())
+                        .warn("another port of the instance keeps serving during the block", "member", member));
+    }
+}

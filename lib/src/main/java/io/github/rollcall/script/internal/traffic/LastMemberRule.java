@@ -1,0 +1,50 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides whether a load balancer keeps a healthy member if some members leave. It is a pure function. */
+@NullMarked
+final class LastMemberRule {
+    enum Verdict {
+        /** Another member is in service. */
+        COVERED,
+        /** None of the leaving members is in service, so the load balancer loses nothing. */
+        NOT_SERVING,
+        /** No other member is in service, but one may be soon. */
+        NOT_YET,
+        /** The other members are unhealthy, are draining, or were left out by a script. */
+        LAST,
+        /** There is no other member that could serve, as in a group of one. */
+        ONLY
+    }
+
+    private LastMemberRule() {}
+
+    /**
+     * Returns the verdict for one load balancer.
+     *
+     * @param away the members that a script has recorded as temporarily out, whatever AWS reports about them
+     */
+    static Verdict judge(List<MemberHealth> listed, Set<Member> leaving, Set<Member> away) {
+        List<MemberHealth> others =
+                listed.stream().filter(one -> !leaving.contains(one.member())).toList();
+        if (others.stream().anyMatch(one -> one.state() == State.IN_SERVICE && !away.contains(one.member()))) {
+            return Verdict.COVERED;
+        }
+        if (listed.stream().noneMatch(one -> one.state() == State.IN_SERVICE && leaving.contains(one.member()))) {
+            return Verdict.NOT_SERVING;
+        }
+        if (others.stream().anyMatch(one -> one.state() == State.INITIAL || one.state() == State.IN_SERVICE)) {
+            return Verdict.NOT_YET;
+        }
+        boolean isOtherOut = !leaving.containsAll(away)
+                || others.stream()
+                        .anyMatch(one -> one.state() == State.OUT_OF_SERVICE || one.state() == State.DRAINING);
+        return isOtherOut ? Verdict.LAST : Verdict.ONLY;
+    }
+}

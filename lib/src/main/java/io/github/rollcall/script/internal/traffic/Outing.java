@@ -1,0 +1,168 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.script.internal.traffic.Target.Origin;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.exit.ExitWatch;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One call of {@code takeOut}, {@code putBack} or {@code whileOut}. A member is recorded before it is deregistered, and its
+ * record is deleted only after its return was observed. If the call fails or the process exits, it logs what is still out.
+ */
+@NullMarked
+final class Outing {
+    private final ScriptClock clock;
+    private final Absences absences;
+    private final Traffic traffic;
+    private final ExitWatch exit = new ExitWatch(this::report);
+
+    /** Holds the members that may be out, by key. The thread of a shutdown hook also reads it. */
+    private final Map<String, Target> out = new ConcurrentSkipListMap<>();
+
+    Outing(ScriptClock clock, Absences absences, Traffic traffic) {
+        this.clock = clock;
+        this.absences = absences;
+        this.traffic = traffic;
+    }
+
+    void takeOut(List<Target> targets) {
+        watched(() -> {
+            new LastMemberGuard(absences, targets).warn();
+            record(targets);
+            drain(targets);
+        });
+    }
+
+    void putBack(List<Target> targets) {
+        watched(() -> {
+            targets.stream()
+                    .filter(one -> one.isOurs() && one.origin() != Origin.UNRECORDED)
+                    .forEach(this::remember);
+            giveBack(targets);
+        });
+    }
+
+    void whileOut(List<Target> targets, Runnable block) {
+        targets.stream().filter(one -> one.origin() == Origin.LEFT_OUT).forEach(one -> {
+            one.log().info("continuing after an earlier run left it out", "member", one.member());
+            out.put(one.absence().key(), one);
+        });
+        watched(() -> {
+            LastMemberGuard guard = new LastMemberGuard(absences, targets);
+            guard.admit(traffic.retry(), () -> record(targets));
+            drainOrUndo(targets, guard);
+            block.run();
+            exit.finishOnExit();
+            traffic.confirmStillOut(latest(targets));
+            giveBack(latest(targets));
+        });
+    }
+
+    private void watched(Runnable work) {
+        exit.start();
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            report();
+            throw e;
+        } finally {
+            exit.stop();
+        }
+    }
+
+    private void record(List<Target> targets) {
+        update(targets, absence -> absence.deregisteredAt(clock.time().instant()));
+    }
+
+    private void drain(List<Target> targets) {
+        List<Target> deregistered = traffic.deregister(targets);
+        record(targets);
+        update(traffic.awaitDrained(deregistered), Absence::drained);
+        traffic.throwFailures();
+    }
+
+    /** The block must not run after a failed drain. A member that an earlier run left out is not registered then. */
+    private void drainOrUndo(List<Target> targets, LastMemberGuard guard) {
+        try {
+            exit.interruptOnExit();
+            throwIfInterrupted();
+            drain(targets);
+            guard.confirm(traffic.retry());
+            exit.reportOnExit();
+            throwIfInterrupted();
+        } catch (RollcallException notDrained) {
+            exit.finishOnExit();
+            // The AWS SDK makes no request on an interrupted thread.
+            boolean wasInterrupted = Thread.interrupted();
+            String outcome = "the block did not run";
+            try {
+                List<Target> serving = latest(targets).stream()
+                        .filter(one -> one.isOurs() && one.origin() != Origin.LEFT_OUT)
+                        .toList();
+                giveBack(serving);
+                outcome += serving.isEmpty() ? "" : ", and the members were put back";
+            } catch (RollcallException e) {
+                outcome += "; " + e.getMessage();
+            }
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+            throw new RollcallException(notDrained.exit(), notDrained.getMessage() + "; " + outcome, notDrained);
+        }
+    }
+
+    private void throwIfInterrupted() {
+        if (Thread.currentThread().isInterrupted() || exit.isExiting()) {
+            throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
+        }
+    }
+
+    private void giveBack(List<Target> targets) {
+        targets.stream().filter(one -> !one.isOurs()).forEach(one -> one.log()
+                .warn("stays out, because it was already draining", "member", one.member()));
+        update(
+                targets.stream()
+                        .filter(one -> out.containsKey(one.absence().key()))
+                        .toList(),
+                Absence::returning);
+        List<Target> registered =
+                traffic.register(targets.stream().filter(Target::isOurs).toList());
+        traffic.awaitBack(registered, exit::isExiting).forEach((one, isConfirmed) -> {
+            if (isConfirmed) {
+                absences.forget(one.absence());
+            }
+            out.remove(one.absence().key());
+        });
+        traffic.throwFailures();
+    }
+
+    private void update(List<Target> targets, Function<Absence, Absence> change) {
+        latest(targets).stream().filter(Target::isOurs).forEach(one -> remember(one.with(change.apply(one.absence()))));
+    }
+
+    private void remember(Target target) {
+        absences.save(target.absence());
+        out.put(target.absence().key(), target);
+    }
+
+    private List<Target> latest(List<Target> targets) {
+        return targets.stream()
+                .map(one -> out.getOrDefault(one.absence().key(), one))
+                .toList();
+    }
+
+    private void report() {
+        for (String key : List.copyOf(out.keySet())) {
+            Target one = out.remove(key);
+            if (one != null) {
+                String state = one.absence().isReturning() ? "is not confirmed to be back" : "stays out";
+                one.log().warn(state + "; " + absences.remedy(one.absence()), "member", one.member());
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.loadbalancer.internal.traffic.PollLoop;
+import io.github.rollcall.tool.internal.retry.Retry;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The time of a script. Every wait ends when its thread is interrupted, which is what Ctrl-C does.
+ *
+ * @param pause waits for the given time, and returns false if the thread is interrupted
+ */
+@NullMarked
+public record ScriptClock(Timeline time, Predicate<Duration> pause) {
+    /** Returns the clock of the operating system. */
+    public static ScriptClock system() {
+        return new ScriptClock(Timeline.system(), ScriptClock::sleep);
+    }
+
+    /** Returns a simulated clock, which notices an interrupt at the end of each pause. */
+    public static ScriptClock of(Timeline time) {
+        return new ScriptClock(time, length -> {
+            time.await(length);
+            return !Thread.currentThread().isInterrupted();
+        });
+    }
+
+    /** Returns the retries of transient failures on this clock, without a limit. */
+    Retry retry() {
+        return Retry.withBackoff(Duration.ofSeconds(1), Duration.ofSeconds(20)).clock(time::nanoTime, pause);
+    }
+
+    PollLoop polls() {
+        return new PollLoop(time::nanoTime, time::random, pause);
+    }
+
+    private static boolean sleep(Duration length) {
+        try {
+            Thread.sleep(length.toMillis());
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,261 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.traffic.HealthSource;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficState;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch.Cause;
+import io.github.rollcall.loadbalancer.internal.traffic.WaitResult;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.retry.Retry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Makes the requests and waits of one call. Each step returns the members for which it succeeded and collects the failures,
+ * so that a load balancer that fails does not stop the others. The timeout applies to each step. Not thread-safe.
+ */
+@NullMarked
+final class Traffic {
+    /** A throttled request is retried this long even if the timeout is shorter. elb-presence uses the same time. */
+    static final Duration WHILE_THROTTLED = Duration.ofSeconds(90);
+
+    private static final String REGISTERED_AGAIN =
+            "if lbmanager or elb-presence manages it, delete its key or stop elb-presence instead";
+
+    private final ScriptClock clock;
+    private final Duration timeout;
+    private final List<RollcallException> failures = new ArrayList<>();
+
+    Traffic(ScriptClock clock, Duration timeout) {
+        this.clock = clock;
+        this.timeout = timeout;
+    }
+
+    /** Returns the retries of one step, which last until the timeout. */
+    Retry retry() {
+        return clock.retry()
+                .within(failure -> failure.exit() == ExitCode.TEMPORARY
+                        ? Collections.max(List.of(timeout, WHILE_THROTTLED))
+                        : timeout)
+                .logging(new OutageLog(Log.of("aws")));
+    }
+
+    /** Makes a request for every item, and repeats those that fail temporarily. */
+    <T> List<T> forEach(List<T> items, Function<T, String> problem, Consumer<T> request) {
+        List<T> pending = new ArrayList<>(items);
+        Map<T, RollcallException> failed = new LinkedHashMap<>();
+        try {
+            retry().run(() -> {
+                pending.removeIf(item -> isSettled(item, request, failed));
+                if (!pending.isEmpty()) {
+                    throw failed.get(pending.get(0));
+                }
+            });
+        } catch (RollcallException givenUp) {
+            Log.of("aws").trace(givenUp);
+        }
+        failed.forEach((item, e) -> fail(e.exit(), problem.apply(item) + ": " + e.getMessage()));
+        return items.stream().filter(item -> !failed.containsKey(item)).toList();
+    }
+
+    private static <T> boolean isSettled(T item, Consumer<T> request, Map<T, RollcallException> failed) {
+        try {
+            request.accept(item);
+            failed.remove(item);
+            return true;
+        } catch (RollcallException e) {
+            failed.put(item, e);
+            return !e.isTransient();
+        }
+    }
+
+    /** Deregisters all members before any wait, so that they drain at the same time. */
+    List<Target> deregister(List<Target> targets) {
+        return forEach(targets, one -> one + " was not deregistered", one -> {
+            one.place().balancer().deregister(List.of(one.member()));
+            one.log().info("deregistered", "member", one.member());
+        });
+    }
+
+    List<Target> register(List<Target> targets) {
+        return forEach(targets, one -> one + " was not registered", one -> {
+            one.place().balancer().register(List.of(one.member()));
+            one.log().info("registered", "member", one.member());
+        });
+    }
+
+    List<Target> awaitDrained(List<Target> targets) {
+        Map<Target, TrafficState> reached =
+                await(targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
+        reached.keySet().forEach(one -> one.log().info("drained", "member", one.member()));
+        return List.copyOf(reached.keySet());
+    }
+
+    /** Records a failure for each member that has been registered again since its drain. */
+    void confirmStillOut(List<Target> targets) {
+        Duration limit = Collections.max(List.of(timeout, TrafficRule.VISIBLE_WITHIN.multipliedBy(2)));
+        await(targets, Cause.DEREGISTRATION, "still out", state -> state != TrafficState.UNKNOWN, limit)
+                .forEach((one, state) -> {
+                    if (state.isRegistered()) {
+                        fail(
+                                ExitCode.TEMPORARY,
+                                one + " was registered again during the block, and may have received traffic; "
+                                        + REGISTERED_AGAIN);
+                    }
+                });
+    }
+
+    /**
+     * Waits until the members that were healthy are in service, and the others are registered.
+     *
+     * @param isExiting returns true if the process is exiting, in which case no health check is awaited
+     * @return the members that are registered, with false for those whose health was not awaited
+     */
+    Map<Target, Boolean> awaitBack(List<Target> targets, BooleanSupplier isExiting) {
+        long start = clock.time().nanoTime();
+        Map<Boolean, List<Target>> byHealth = targets.stream()
+                .collect(Collectors.partitioningBy(one -> one.absence().wasHealthy()));
+        Map<Target, Boolean> back = new LinkedHashMap<>();
+        await(
+                        byHealth.getOrDefault(false, List.of()),
+                        Cause.REGISTRATION,
+                        "listed",
+                        TrafficState::isRegistered,
+                        timeout)
+                .forEach((one, state) -> {
+                    one.log().info("listed", "member", one.member());
+                    back.put(one, true);
+                });
+        await(
+                        byHealth.getOrDefault(true, List.of()),
+                        Cause.REGISTRATION,
+                        "in service",
+                        state -> state == TrafficState.IN_SERVICE || (state.isRegistered() && isExiting.getAsBoolean()),
+                        timeout.minus(clock.time().since(start)))
+                .forEach((one, state) -> {
+                    boolean isInService = state == TrafficState.IN_SERVICE;
+                    one.log().info(isInService ? "in service" : "listed", "member", one.member());
+                    back.put(one, isInService);
+                });
+        return back;
+    }
+
+    private Map<Target, TrafficState> await(
+            List<Target> targets, Cause cause, String goal, Predicate<TrafficState> isWanted, Duration limit) {
+        List<TrafficWatch> watches = targets.stream()
+                .map(one -> new TrafficWatch(
+                        cause == Cause.REGISTRATION ? new Returning(one) : new Leaving(one),
+                        cause,
+                        TrafficWatch.Fallback.FAIL,
+                        one.log(),
+                        clock.time()::nanoTime))
+                .toList();
+        List<WaitResult> results = clock.polls().until(isWanted, watches, limit);
+        Map<Target, TrafficState> reached = new LinkedHashMap<>();
+        for (int i = 0; i < targets.size(); i++) {
+            Target one = targets.get(i);
+            if (results.get(i) instanceof WaitResult.Reached result) {
+                reached.put(one, result.state());
+            } else if (results.get(i) instanceof WaitResult.TimedOut late) {
+                boolean isRegisteredAgain =
+                        cause == Cause.DEREGISTRATION && late.state().isRegistered();
+                fail(
+                        ExitCode.TEMPORARY,
+                        one + " is not " + goal + " in time ("
+                                + late.reason().replace(one.member() + " is ", "") + ")"
+                                + (isRegisteredAgain ? "; " + REGISTERED_AGAIN : ""));
+            } else if (results.get(i) instanceof WaitResult.Failed failed) {
+                fail(
+                        failed.cause().exit(),
+                        one + " is not known to be " + goal + ": "
+                                + failed.cause().getMessage());
+            } else {
+                fail(ExitCode.TEMPORARY, one + " is not known to be " + goal + ": interrupted");
+            }
+        }
+        return reached;
+    }
+
+    void fail(int exit, String problem) {
+        failures.add(new RollcallException(exit, problem));
+    }
+
+    /** Throws the failures so far as one exception, and forgets them. */
+    void throwFailures() {
+        if (!failures.isEmpty()) {
+            RollcallException all = new RollcallException(
+                    failures.stream().mapToInt(RollcallException::exit).max().orElseThrow(),
+                    failures.stream().map(RollcallException::getMessage).collect(Collectors.joining("; ")));
+            failures.clear();
+            throw all;
+        }
+    }
+
+    /** Reads a member after its deregistration. */
+    private final class Leaving implements HealthSource {
+        private final Target target;
+        private final long start = clock.time().nanoTime();
+
+        Leaving(Target target) {
+            this.target = target;
+        }
+
+        @Override
+        public Optional<List<MemberHealth>> read() {
+            return Optional.of(List.of(target.place().balancer().health(target.member())));
+        }
+
+        /** If an earlier run was interrupted while it registered the member, AWS can still report it as absent. */
+        @Override
+        public Set<TrafficRule.Premise> premises() {
+            return target.absence().isReturning() && clock.time().since(start).compareTo(TrafficRule.VISIBLE_WITHIN) < 0
+                    ? Set.of(TrafficRule.Premise.RECENT_REGISTRATION)
+                    : Set.of();
+        }
+    }
+
+    /** Reads a member after its registration. AWS ignores the registration of a draining address, so it is repeated. */
+    private final class Returning implements HealthSource {
+        private final Target target;
+
+        Returning(Target target) {
+            this.target = target;
+        }
+
+        @Override
+        public Optional<List<MemberHealth>> read() {
+            MemberHealth health = target.place().balancer().health(target.member());
+            if (health.state() == MemberHealth.State.ABSENT) {
+                target.place().balancer().register(List.of(target.member()));
+            }
+            return Optional.of(List.of(health));
+        }
+
+        /** Right after an unfinished drain, AWS can still report the health from before the deregistration. */
+        @Override
+        public Set<TrafficRule.Premise> premises() {
+            Absence absence = target.absence();
+            Duration age = Duration.between(absence.since(), clock.time().instant());
+            return !absence.isDrained() && age.abs().compareTo(TrafficRule.VISIBLE_WITHIN) < 0
+                    ? Set.of(TrafficRule.Premise.RECENT_DEREGISTRATION)
+                    : Set.of();
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package io.github.rollcall.script;
+
+import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.Balancer.State;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.script.SimulatedScripts.Result;
+import io.github.rollcall.script.internal.traffic.Hosts;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The rules of {@code takeOut}, {@code putBack} and {@code whileOut}, on a simulated clock. */
+class OutingsTest {
+    private static final Member FIRST = new Member("i-1", 8080);
+    private static final Member SECOND = new Member("i-2", 8080);
+    private static final String REMEDY = "rc.putBack(\"i-1\")";
+
+    @TempDir
+    private Path folder;
+
+    private SimulatedScripts world;
+    private StrictAws aws;
+    private Balancer api;
+    private final List<State> seen = new ArrayList<>();
+
+    @BeforeEach
+    void start() {
+        world = new SimulatedScripts(folder.resolve("state"));
+        aws = world.aws;
+        api = aws.targetGroup("api").with("i-1", "i-2");
+    }
+
+    @AfterEach
+    void stop() {
+        world.close();
+    }
+
+    private Result patch(String id) {
+        return world.run(rc -> rc.whileOut(id, TIMEOUT, () -> seen.add(api.state(id))));
+    }
+
+    private Result failToPatch() {
+        return world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
+            throw new RollcallException(3, "no disk");
+        }));
+    }
+
+    private List<String> members() {
+        return world.open().members("tg/api").stream().map(Registration::id).toList();
+    }
+
+    private static void assertEnds(Result run, int exit, String... words) {
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        Stream.of(words).forEach(word -> assertThat(run.err()).contains(word));
+    }
+
+    @Test
+    void theBlockRunsAfterTheDrainDespiteLagAndThrottling() {
+        aws.lag(Duration.ofSeconds(5)).throttle("DeregisterTargets", Duration.ofMinutes(3));
+
+        assertEnds(patch("i-1"), 0);
+
+        assertThat(seen).containsExactly(State.ABSENT);
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aFailedBlockLeavesTheMemberOutUntilOneCallPutsItBack() {
+        assertEnds(failToPatch(), 3, "stays out", REMEDY);
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+
+        assertEnds(patch("i-2"), 75, "last healthy member", REMEDY);
+        assertThat(seen).isEmpty();
+
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0);
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0, "nothing to put back");
+        assertEnds(world.run(rc -> rc.putBack("i-9", TIMEOUT)), 78, "no record");
+    }
+
+    @Test
+    void aMemberWhoseBlockFailedIsNotRegisteredByALaterFailedDrain() {
+        failToPatch();
+        aws.deny("DeregisterTargets");
+
+        assertEnds(patch("i-1"), 77, REMEDY);
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aMemberThatDoesNotBecomeHealthyFailsEveryRun() {
+        assertEnds(
+                world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> api.failHealthChecks("i-1"))),
+                75,
+                "is not in service in time");
+        assertEnds(patch("i-1"), 75, "is not in service in time");
+    }
+
+    @Test
+    void theLastHealthyMemberIsKeptUnlessItIsTheOnlyOne() {
+        api.failHealthChecks("i-2");
+        assertEnds(patch("i-1"), 75, "i-1:8080 is the last healthy member", "i-2:8080 is out of service");
+        api.deregister(SECOND);
+        assertEnds(patch("i-1"), 75, "i-2:8080 is draining");
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+
+        world.simulation.sleep(TIMEOUT);
+
+        assertEnds(patch("i-1"), 0, "warning: no healthy member remains");
+        assertEnds(world.run(rc -> rc.takeOut(rc.members("tg/api"), TIMEOUT)), 0, "warning: no healthy member remains");
+    }
+
+    @Test
+    void anUnhealthyMemberCanBePatchedAndAStartingOneIsAwaited() {
+        api.failHealthChecks("i-2");
+        assertEnds(patch("i-2"), 0);
+        api.passHealthChecks("i-2");
+        assertThat(api.state("i-2")).isEqualTo(State.INITIAL);
+
+        assertEnds(world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> seen.add(api.state("i-2")))), 0);
+
+        assertThat(seen).containsExactly(State.ABSENT, State.HEALTHY);
+    }
+
+    @Test
+    void aMemberReturnsIfTheOthersLeaveDuringItsDrain() {
+        world.simulation.after(Duration.ofMinutes(1), () -> api.deregister(SECOND));
+
+        assertEnds(patch("i-1"), 75, "no other member is healthy");
+
+        assertThat(seen).isEmpty();
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aRegistrationDuringTheBlockIsAFailure() {
+        assertEnds(
+                world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> api.register(FIRST))),
+                75,
+                "registered again during the block",
+                "lbmanager");
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void anEmptyListRunsNothing() {
+        assertEnds(world.run(rc -> rc.whileOut(List.of(), TIMEOUT, () -> seen.add(null))), 78, "empty");
+        assertEnds(
+                world.run(rc -> rc.whileOut(rc.registrations("i-9", ""), TIMEOUT, () -> seen.add(null))),
+                78,
+                StrictAws.REGION);
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void aPortThatKeepsServingIsReported() {
+        api.register(new Member("i-1", 9090));
+        world.simulation.sleep(TIMEOUT);
+
+        assertEnds(
+                world.run(rc -> rc.whileOut(List.of(Registration.of("alb/api", "i-1")), TIMEOUT, () -> {})),
+                0,
+                "keeps serving during the block member=i-1:9090");
+    }
+
+    @Test
+    void twoScriptsDoNotWorkOnTheSameMember() {
+        List<Result> inner = new ArrayList<>();
+
+        assertEnds(
+                world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
+                    assertThat(members()).containsExactly("i-2");
+                    inner.add(patch("i-1"));
+                    inner.add(world.run(other -> other.putBack("i-1", TIMEOUT)));
+                })),
+                0);
+
+        assertThat(inner).hasSize(2).allSatisfy(run -> assertEnds(run, 75, "still running"));
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void aRecordEndsWhenTheInstanceIsTerminatedOrRegisteredByHand() {
+        world.hosts.put("i-1", new Hosts.Host(false, Map.of()));
+        failToPatch();
+        world.simulation.sleep(Duration.ofDays(100));
+        assertThat(members()).containsExactly("i-1", "i-2");
+        api.register(FIRST);
+        world.simulation.sleep(TIMEOUT);
+        assertThat(world.open().leftOut("tg/api")).isEmpty();
+
+        failToPatch();
+        world.hosts.put("i-1", new Hosts.Host(true, Map.of()));
+
+        assertThat(members()).containsExactly("i-2");
+    }
+
+    @Test
+    void aMemberThatWasTakenOutOnPurposeStaysOut() {
+        Balancer green = aws.targetGroup("green").with("i-3");
+        assertEnds(
+                world.run(rc -> {
+                    rc.takeOut(rc.registrations("i-1", ""), TIMEOUT);
+                    assertThat(rc.registrations("i-1", "")).isEmpty();
+                }),
+                0);
+        assertThat(members()).containsExactly("i-2");
+        assertEnds(patch("i-1"), 78, REMEDY);
+
+        assertEnds(world.run(rc -> rc.putBack(List.of(Registration.of("tg/green", "i-1")), TIMEOUT)), 0);
+        assertEnds(patch("i-1"), 0);
+        assertEnds(
+                world.run(rc -> {
+                    List<Registration> registrations = rc.registrations("i-1", "");
+                    rc.takeOut(registrations, TIMEOUT);
+                    rc.putBack("i-1", TIMEOUT);
+                }),
+                0);
+
+        assertThat(List.of(api.state("i-1"), green.state("i-1"))).containsExactly(State.ABSENT, State.HEALTHY);
+    }
+
+    @Test
+    void aMemberThatSomebodyElseDrainsIsNotPutBack() {
+        api.deregister(FIRST);
+
+        assertEnds(world.run(rc -> rc.putBack(rc.members("tg/api"), TIMEOUT)), 0, "already draining member=i-1");
+        assertEnds(patch("i-1"), 0, "already draining member=i-1");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void oneRefusalDoesNotKeepTheMemberInTheOthers() {
+        aws.classic("web").with("i-1");
+        aws.deny("DeregisterInstancesFromLoadBalancer");
+
+        assertEnds(
+                world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT)),
+                77,
+                "elb/web: i-1 was not deregistered");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aFolderThatCannotBeWrittenCausesOnlyAWarning() throws IOException {
+        Files.writeString(folder.resolve("state"), "");
+
+        assertEnds(patch("i-1"), 0, "XDG_STATE_HOME");
+        assertEnds(failToPatch(), 3, "Registration.of(\"tg/api\", \"i-1\", 8080)");
+    }
+
+    @Test
+    void aDamagedRecordIsNamed() throws IOException {
+        Path region = Files.createDirectories(folder.resolve("state/" + StrictAws.REGION));
+        Files.writeString(region.resolve("damaged.properties"), "port=\\u12");
+
+        assertEnds(patch("i-1"), 0, "damaged.properties is ignored");
+    }
+}

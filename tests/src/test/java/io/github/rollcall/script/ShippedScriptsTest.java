@@ -1,0 +1,160 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Interrupts the real scripts and runs them again. {@link InterruptedScriptsTest} has the full table on a simulated clock. */
+@Tag(Tier.SLOW)
+class ShippedScriptsTest {
+    private static final String FIRST = "10.0.0.1";
+    private static final String SECOND = "10.0.0.2";
+
+    @TempDir
+    private Path folder;
+
+    private final StrictAws aws = StrictAws.inRealTime().withoutLimits();
+
+    @AfterEach
+    void stop() {
+        aws.close();
+    }
+
+    private static Balancer instant(Balancer group) {
+        return group.deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ZERO);
+    }
+
+    private InProcess operator(String name, String... args) {
+        return InProcess.script(ToolRunner.root().resolve("examples/operator/" + name))
+                .aws(aws.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args("--aws-timeout=60s")
+                .args(args);
+    }
+
+    @Test
+    void aRetryOfAFailedRollStartsWithTheMemberThatIsOut() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            InProcess.Run run =
+                    operator("roll-target-group.java", "api", "false").run();
+            assertThat(run.exit()).as("%s", run).isEqualTo(75);
+            assertThat(api.registered()).containsExactly(new Member(SECOND, 8080));
+        }
+
+        InProcess.Run run =
+                operator("roll-target-group.java", "alb/api", "true").run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
+    void aRollDrainsAllPortsOfAnInstanceAndDeploysOnce() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND)).register(new Member(FIRST, 9090));
+        Path log = folder.resolve("log");
+
+        InProcess.Run run = operator("roll-target-group.java", "api", "sh", "-c", "echo {} >>" + log)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(log).hasContent(FIRST + "\n" + SECOND);
+        assertThat(run.err())
+                .containsSubsequence(": drained member=" + FIRST, ": drained member=" + FIRST, ": registered");
+        assertThat(api.registered()).hasSize(3);
+    }
+
+    /** A script to which AWS refuses everything from some step on leaves the same members out as one that is killed there. */
+    @Test
+    void everyStepOfTheOperatorScriptsCanBeRefusedAndRepeated() {
+        AtomicInteger untilRefusal = new AtomicInteger(-1);
+        aws.afterEachCall(call -> {
+            if (untilRefusal.decrementAndGet() == 0) {
+                aws.deny(StrictAws.ANY);
+            }
+        });
+        for (boolean isRoll : List.of(true, false)) {
+            int exit = -1;
+            for (int step = 1; exit != 0; step += Tier.size(4, 1)) {
+                String name = "api-" + isRoll + "-" + step;
+                Balancer api = instant(aws.ipTargetGroup(name).with(FIRST, SECOND));
+                InProcess script = (isRoll
+                                ? operator("roll-target-group.java", name, "true")
+                                : operator("drain-node.java", FIRST))
+                        .env("XDG_STATE_HOME", folder.resolve(name).toString());
+                untilRefusal.set(step);
+                InProcess.Run first = script.run();
+                exit = first.exit();
+                assertThat(api.registered()).as("%s", first).isNotEmpty();
+                assertThat(api.registered().size() == 2
+                                || exit == 0
+                                || first.err().contains("rc.putBack("))
+                        .as("%s", first)
+                        .isTrue();
+                untilRefusal.set(-1);
+                aws.heal();
+                InProcess.Run second = script.run();
+
+                assertThat(api.registered()).as("%s%n%s", first, second).hasSize(isRoll ? 2 : 1);
+                if (second.exit() != 0) {
+                    assertThat(second.exit()).as("%s", second).isEqualTo(78);
+                    assertThat(second.err()).contains("rc.putBack(\"" + FIRST + "\")");
+                }
+                aws.delete(api);
+            }
+        }
+    }
+
+    @Test
+    void aLoopIsFinishedAfterASignalAKillAndAnExit() throws IOException {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND)).deregistrationDelay(Duration.ofSeconds(5));
+        Path script = Files.writeString(
+                folder.resolve("loop.jsh"),
+                """
+                for (var member : rc.members("tg/api")) rc.whileOut(member.id(), () -> {
+                    System.err.println("patching " + member.id());
+                    if (args[0].equals("exit")) System.exit(3);
+                    if (args[0].equals("hang")) Thread.sleep(3_600_000);
+                });
+                """);
+        ToolRunner shell = ToolRunner.withoutJbang("Shell")
+                .aws(aws.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args(script.toString());
+
+        try (ToolRunner.Run stopped = shell.args("hang").start().says(": deregistered")) {
+            assertThat(stopped.signal("TERM").exit()).as("%s", stopped).isEqualTo(143);
+            assertThat(stopped.err()).doesNotContain("patching");
+            assertThat(api.registered()).as("%s", stopped).hasSize(2);
+        }
+        api.deregistrationDelay(Duration.ZERO);
+        try (ToolRunner.Run killed = shell.args("hang").start().says("patching " + FIRST)) {
+            assertThat(killed.signal("KILL").exit()).isEqualTo(137);
+        }
+        ToolRunner.Run exited = shell.args("exit").run();
+        assertThat(exited.exit()).as("%s", exited).isEqualTo(3);
+        assertThat(exited.err()).contains("stays out", "rc.putBack(\"" + FIRST + "\")");
+        assertThat(api.registered()).containsExactly(new Member(SECOND, 8080));
+
+        ToolRunner.Run last = shell.args("finish").run();
+
+        assertThat(last.exit()).as("%s", last).isZero();
+        assertThat(last.err()).contains("patching " + FIRST, "patching " + SECOND);
+        assertThat(api.registered()).hasSize(2);
+    }
+}

@@ -1,0 +1,65 @@
+package io.github.rollcall.script;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.script.internal.traffic.Hosts;
+import io.github.rollcall.script.internal.traffic.Outings;
+import io.github.rollcall.script.internal.traffic.ScriptClock;
+import io.github.rollcall.tool.RollcallException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Runs scripts one after another on a simulated clock, with one AWS account and one state folder. */
+final class SimulatedScripts implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+    static final int KILLED = 137;
+
+    /** Ends a run as SIGKILL does. The code under test makes no request and writes no file while an Error passes. */
+    static final class Kill extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** The exit code and the standard error of a run. */
+    record Result(int exit, String err) {}
+
+    final Simulation simulation = new Simulation(1);
+    final StrictAws aws = new StrictAws(simulation);
+    final Map<String, Hosts.Host> hosts = new HashMap<>();
+    private final Path state;
+    private final AwsClients clients = aws.clients("script", 2);
+
+    SimulatedScripts(Path state) {
+        this.state = state;
+    }
+
+    /** Returns the entry point of a new run. */
+    Outings open() {
+        return new Outings(clients, id -> Optional.ofNullable(hosts.get(id)), ScriptClock.of(simulation.host()), state);
+    }
+
+    Result run(Consumer<Outings> script) {
+        try (InProcess.Recording log = new InProcess.Recording()) {
+            try {
+                script.accept(open());
+                return new Result(0, log.err());
+            } catch (RollcallException e) {
+                return new Result(e.exit(), log.err() + e.getMessage());
+            } catch (Kill e) {
+                return new Result(KILLED, log.err());
+            } finally {
+                Thread.interrupted();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        simulation.close();
+    }
+}
