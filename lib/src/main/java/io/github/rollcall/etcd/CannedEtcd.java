@@ -33,9 +33,15 @@ import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -66,12 +72,29 @@ final class CannedEtcd {
     private CannedEtcd() {}
 
     /**
-     * Prints its client URL on loopback, and serves until standard input ends.
+     * Prints its client URLs on one line, the plain one first, and serves until standard input ends.
      *
-     * @param args the peer URL of the only member, followed by the keys that exist
+     * @param args the peer URL of the only member; the PEM files of the CA, the certificate and the key with commas between them,
+     *     or an empty string for no TLS port; and the keys that exist
      */
     public static void main(String... args) throws IOException {
         CannedEtcd etcd = new CannedEtcd();
+        List<Server> servers = new ArrayList<>(List.of(etcd.onLoopback().build().start()));
+        String url = "http://127.0.0.1:" + servers.get(0).getPort();
+        etcd.seed(url, args[0], List.of(args).subList(2, args.length));
+        if (!args[1].isEmpty()) {
+            servers.add(etcd.onLoopback()
+                    .sslContext(tls(args[1].split(",", -1)))
+                    .build()
+                    .start());
+            url += " https://127.0.0.1:" + servers.get(1).getPort();
+        }
+        System.out.println(url);
+        System.in.transferTo(OutputStream.nullOutputStream());
+        servers.forEach(Server::shutdownNow);
+    }
+
+    private NettyServerBuilder onLoopback() {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         Stream.of(
@@ -80,13 +103,17 @@ final class CannedEtcd {
                         WatchGrpc.getServiceDescriptor(),
                         ClusterGrpc.getServiceDescriptor(),
                         MaintenanceGrpc.getServiceDescriptor())
-                .forEach(service -> builder.addService(etcd.serve(service)));
-        Server server = builder.build().start();
-        String url = "http://127.0.0.1:" + server.getPort();
-        etcd.seed(url, args[0], List.of(args).subList(1, args.length));
-        System.out.println(url);
-        System.in.transferTo(OutputStream.nullOutputStream());
-        server.shutdownNow();
+                .forEach(service -> builder.addService(serve(service)));
+        return builder;
+    }
+
+    private static SslContext tls(String[] files) throws IOException {
+        return GrpcSslContexts.configure(
+                        SslContextBuilder.forServer(new File(files[1]), new File(files[2])), SslProvider.JDK)
+                .keyStoreType("JKS")
+                .trustManager(new File(files[0]))
+                .clientAuth(ClientAuth.REQUIRE)
+                .build();
     }
 
     private synchronized void seed(String clientUrl, String peerUrl, List<String> initialKeys) {

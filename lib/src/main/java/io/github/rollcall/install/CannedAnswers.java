@@ -2,25 +2,52 @@ package io.github.rollcall.install;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
+import javax.net.ssl.SSLContext;
 
 /**
  * Serves fixed responses to a training run, on a port of 127.0.0.1. It stands in for AWS, the metadata service, Docker and the
  * peer port of etcd.
  */
 final class CannedAnswers implements AutoCloseable {
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
+
+    private final HttpServer server;
     /** By AWS's action, or by path. */
     private final Properties answers = new Properties();
 
+    /** Starts a server for plain HTTP. */
     CannedAnswers() throws IOException {
+        this(HttpServer.create(ANY_PORT, 0));
+    }
+
+    private CannedAnswers(HttpServer server) throws IOException {
+        this.server = server;
         answers.load(new StringReader(Folders.resource("canned-answers.properties")));
         server.createContext("/", this::answer);
         server.start();
+    }
+
+    /** Starts a server for HTTPS. */
+    static CannedAnswers withTls(SSLContext context) throws IOException {
+        HttpsServer server = HttpsServer.create(ANY_PORT, 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(context));
+        return new CannedAnswers(server);
+    }
+
+    /** Returns the server's URL. With TLS it has a host name if possible, because verifying a name needs more classes. */
+    String url() {
+        if (!(server instanceof HttpsServer)) {
+            return "http://127.0.0.1:" + port();
+        }
+        boolean isNameOurs = ANY_PORT.getAddress().equals(new InetSocketAddress("localhost", 0).getAddress());
+        return "https://" + (isNameOurs ? "localhost" : "127.0.0.1") + ":" + port();
     }
 
     int port() {
@@ -62,6 +89,7 @@ final class CannedAnswers implements AutoCloseable {
             exchange.getRequestBody().readAllBytes();
             exchange.getResponseHeaders().set("x-amz-request-id", "1");
             exchange.getResponseHeaders().set("ETag", "\"1\"");
+            exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
             if (exchange.getRequestMethod().equals("POST")) {
                 byte[] upload = "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>"
                         .getBytes(StandardCharsets.UTF_8);

@@ -3,6 +3,7 @@ package io.github.rollcall.install;
 import io.github.rollcall.install.internal.training.TrainingPlan;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TrainingRun;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,9 +37,13 @@ final class TrainingProcess {
     /** An instance without CPU credits can take minutes. */
     private static final Duration LONGEST = Duration.ofMinutes(10);
 
+    private static final List<String> PEM_FILES =
+            List.of(TrainingPlan.AUTHORITY_FILE, TrainingPlan.CERTIFICATE_FILE, TrainingPlan.KEY_FILE);
+
     private final JavaCommand tool;
     private final Path scratch;
     private final Log log = Log.of("training");
+    private final Optional<SSLContext> tls;
 
     /**
      * Prepares the training of a tool.
@@ -45,9 +51,23 @@ final class TrainingProcess {
      * @param tool the command without options for recording; the stand-in for etcd uses its class path
      * @param scratch an existing folder that serves as the working and home directory
      */
-    TrainingProcess(JavaCommand tool, Path scratch) {
+    TrainingProcess(JavaCommand tool, Path scratch) throws InterruptedException {
         this.tool = tool;
         this.scratch = scratch;
+        this.tls = createCertificates();
+    }
+
+    /** The security policy of a host may forbid these keys. An archive without the classes of TLS is still useful then. */
+    private Optional<SSLContext> createCertificates() throws InterruptedException {
+        try {
+            return Optional.of(TrainingCertificates.create(scratch));
+        } catch (IOException e) {
+            log.warn(
+                    "cannot create a certificate for training, so calls over TLS will start more slowly",
+                    "cause",
+                    RollcallException.reason(e));
+            return Optional.empty();
+        }
     }
 
     /**
@@ -59,22 +79,27 @@ final class TrainingProcess {
     void run(JavaCommand command, List<String> runs) throws IOException, InterruptedException {
         Optional<Process> etcd = Optional.empty();
         try (CannedAnswers answers = new CannedAnswers();
+                CannedAnswers aws = tls.isPresent() ? CannedAnswers.withTls(tls.get()) : new CannedAnswers();
                 Socket client = reservePort();
                 Socket peer = reservePort()) {
             String address = "127.0.0.1:" + answers.port();
             String refusing = "http://127.0.0.1:" + client.getLocalPort();
-            if (runs.stream().anyMatch(run -> run.contains(TrainingPlan.ETCD))) {
-                etcd = Optional.of(startEtcd("http://" + address));
+            if (runs.stream()
+                    .anyMatch(run -> run.contains(TrainingPlan.ETCD) || run.contains(TrainingPlan.ETCD_WITH_TLS))) {
+                etcd = Optional.of(startEtcd(answers.url()));
             }
-            String etcdUrl = etcd.isPresent() ? urlOf(etcd.get(), refusing) : refusing;
-            List<String> line = command.line(TrainingRun.class.getName(), command.mainClass());
+            List<String> etcdUrls = etcd.isPresent() ? urlsOf(etcd.get(), refusing) : List.of(refusing);
+            List<String> line = command.with(TrainingCertificates.TRUST_OPTION)
+                    .line(TrainingRun.class.getName(), command.mainClass());
             runs.forEach(run -> line.add(run.replace(TrainingPlan.ANSWERS, address)
-                    .replace(TrainingPlan.ETCD, etcdUrl)
+                    .replace(TrainingPlan.AWS, aws.url())
+                    .replace(TrainingPlan.ETCD, etcdUrls.get(0))
+                    .replace(TrainingPlan.ETCD_WITH_TLS, optionsForTls(etcdUrls))
                     .replace(TrainingPlan.CLIENT_PORT, String.valueOf(client.getLocalPort()))
                     .replace(TrainingPlan.PEER_PORT, String.valueOf(peer.getLocalPort()))));
             ProcessBuilder builder = isolated(line).redirectErrorStream(true);
-            builder.environment().put("AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://" + address);
-            builder.environment().put("AWS_ENDPOINT_URL", "http://" + address);
+            builder.environment().put("AWS_EC2_METADATA_SERVICE_ENDPOINT", answers.url());
+            builder.environment().put("AWS_ENDPOINT_URL", aws.url());
             builder.environment().put("ETCDCTL_ENDPOINTS", refusing);
             supervise(builder.start());
         } finally {
@@ -108,23 +133,31 @@ final class TrainingProcess {
 
     private Process startEtcd(String peerUrl) throws IOException {
         List<String> line = tool.line("io.github.rollcall.etcd.CannedEtcd", peerUrl);
+        line.add(tls.isPresent() ? String.join(",", PEM_FILES) : "");
         line.addAll(TrainingPlan.KEYS);
         Process etcd = isolated(line).redirectError(Redirect.DISCARD).start();
         after(LONGEST, etcd::destroyForcibly);
         return etcd;
     }
 
-    /** Returns the URL that the stand-in prints. If it did not start, the tool is trained with an etcd that is unreachable. */
-    private String urlOf(Process etcd, String refusing) throws IOException {
+    /** Returns the URLs that the stand-in prints. If it did not start, the tool is trained with an etcd that is unreachable. */
+    private List<String> urlsOf(Process etcd, String refusing) throws IOException {
         BufferedReader output = etcd.inputReader();
         // The JVM can print warnings on standard output.
         for (String text = output.readLine(); text != null; text = output.readLine()) {
             if (text.startsWith("http://127.0.0.1:")) {
-                return text;
+                return List.of(text.split(" ", -1));
             }
         }
         log.warn("the simulated etcd did not start, so calls to etcd will start more slowly");
-        return refusing;
+        return List.of(refusing);
+    }
+
+    /** Returns the options for the stand-in's second URL, or for its plain URL if it has no second one. */
+    private static String optionsForTls(List<String> urls) {
+        return urls.size() == 1
+                ? "--endpoints " + urls.get(0)
+                : "--endpoints " + urls.get(1) + " --cacert %s --cert %s --key %s".formatted(PEM_FILES.toArray());
     }
 
     private void supervise(Process process) throws IOException, InterruptedException {

@@ -51,8 +51,10 @@ public class TrainingProcessTest {
             log = recording.err();
         }
 
-        assertThat(log).contains(output.split(";")).doesNotContain("did not report readiness");
+        assertThat(log).contains(output.split(";")).doesNotContain("did not report readiness", "certificate");
         String all = Files.readString(loaded);
+        assertThat(all).contains(".TLSHandshakeEvent ");
+        assertThat(all.contains(".SslHandshakeCompletionEvent ")).isEqualTo(!tool.equals("elb-presence"));
         assertThat(classes.split(";")).as(log).allMatch(name -> all.contains("." + name + " "));
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A bundle needs nothing of the machine, no Java either. */
 @Order(3)
 class BundleTest extends ElbPresenceScene {
-    private static final long MOST_BYTES = 44L * 1024 * 1024;
+    private static final long MOST_BYTES = 46L * 1024 * 1024;
 
     /** As on a host that does not have C.UTF-8, and whose shell is bash. */
     private static final String WITHOUT_LOCALES =

@@ -12,14 +12,24 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record TrainingPlan(List<String> usual, List<String> seldom) {
-    /** The address of {@code CannedAnswers}. */
+    /** The address of {@code CannedAnswers} for plain HTTP. */
     public static final String ANSWERS = "{answers}";
+    /** The URL of {@code CannedAnswers} for HTTPS, which all of AWS's endpoints use. */
+    public static final String AWS = "{aws}";
     /** The client URL of the stand-in for etcd. */
     public static final String ETCD = "{etcd}";
+    /** The options for the TLS port of the stand-in for etcd, which requires a client certificate. */
+    public static final String ETCD_WITH_TLS = "{etcd-with-tls}";
     /** Two ports on loopback that refuse connections, as those of an etcd that has not started do. */
     public static final String CLIENT_PORT = "{client-port}";
 
     public static final String PEER_PORT = "{peer-port}";
+
+    /** The PEM files in the training's working directory. Servers and clients present the same certificate. */
+    public static final String AUTHORITY_FILE = "authority.pem";
+
+    public static final String CERTIFICATE_FILE = "certificate.pem";
+    public static final String KEY_FILE = "key.pem";
 
     /** The keys in the stand-in for etcd. The canned load balancers have the first instance, but not the second. */
     public static final List<String> KEYS = List.of(
@@ -36,8 +46,9 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
             "AWS_ACCESS_KEY_ID=training AWS_SECRET_ACCESS_KEY=training AWS_CONFIG_FILE=/dev/null ";
 
     public static TrainingPlan of(String tool) {
-        String aws = " --endpoint-url http://" + ANSWERS;
+        String aws = " --endpoint-url " + AWS;
         String etcd = " --endpoints " + ETCD;
+        String secureEtcd = " " + ETCD_WITH_TLS;
         String http = " --http 127.0.0.1:0";
         String targets = " --elb web --target-group api" + aws;
         String ports = " --wait 0s --peer-timeout 5s --client-port " + CLIENT_PORT + " --peer-port " + PEER_PORT;
@@ -55,15 +66,15 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                                 "-v -o" + aws + " alb api /bin/true",
                                 "-v -o" + aws + " elb web /bin/true"),
                         List.of(
-                                "-v --slot 1h --job one --no-overlap --keep-output --ping http://" + ANSWERS + "/ping"
-                                        + etcd + aws + " elb web /bin/true",
+                                "-v --slot 1h --job one --no-overlap --keep-output --ping " + AWS + "/ping" + etcd + aws
+                                        + " elb web /bin/true",
                                 "-v --store s3://bucket --slot 1h --job two" + aws + " asg self /bin/true",
-                                "jobs" + etcd));
+                                "jobs" + secureEtcd));
             case "lbmanager" ->
                 usually(
                         // On a slow machine the first call to etcd can time out, so a less important line comes first.
                         "status" + etcd + aws,
-                        WITH_VARIABLES + "plan" + etcd,
+                        WITH_VARIABLES + "plan" + secureEtcd,
                         "run --once" + etcd + aws,
                         "run" + etcd + aws + http);
             case "etcd-aws-cluster" ->
@@ -71,7 +82,7 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                         List.of(
                                 // The first of these two lines absorbs a timeout on a slow machine.
                                 WITH_VARIABLES + "--client --asg group" + ports + etcd,
-                                "--client --asg group" + node + etcd,
+                                "--client --asg group" + node + secureEtcd,
                                 // The other instance of this group is not up, so this one offers to create a
                                 // cluster, and waits.
                                 "--asg pair" + member,
@@ -84,7 +95,7 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                                 "--backup --check --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
                                 "--backup --wait 0s --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
                                 "--list-backups --backup-url s3://bucket" + aws));
-            case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + etcd + http);
+            case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + secureEtcd + http);
             default -> usually("--version");
         };
     }
