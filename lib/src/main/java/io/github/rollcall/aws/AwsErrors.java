@@ -2,6 +2,7 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.CertificateProblems;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -278,7 +279,8 @@ public final class AwsErrors {
         if (root instanceof CertPathBuilderException) {
             return "its certificate is not signed by a CA in the Java trust store (" + root.getMessage() + ")";
         }
-        return root.getMessage() == null ? root.getClass().getSimpleName() : plain(root.getMessage());
+        String message = root.getMessage() == null ? root.getClass().getSimpleName() : plain(root.getMessage());
+        return CertificateProblems.explain(message).orElse(message);
     }
 
     private static Throwable rootCause(Throwable e) {

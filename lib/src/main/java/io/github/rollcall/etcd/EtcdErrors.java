@@ -5,10 +5,12 @@ import io.github.rollcall.etcd.EtcdEndpoints.CallFailure;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.CertificateProblems;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,9 +49,6 @@ final class EtcdErrors {
                     "Received fatal alert: (certificate_\\w+|bad_certificate|unsupported_certificate|unknown_ca|decrypt_error)",
                     "it rejects the client certificate (%s); --cert must not be expired, must be signed by a CA that etcd"
                             + " trusts, and must have clientAuth in its extended key usage"),
-            new Cause(
-                    "Not(Before|After): .*",
-                    "its certificate or its CA certificate has expired or is not valid yet (%s)"),
             new Cause("Network closed for unknown reason", BROKEN_OFF),
             new Cause("UnknownHostException|UnresolvedAddressException", "unknown host"));
 
@@ -99,6 +98,10 @@ final class EtcdErrors {
             root = root.getCause();
         }
         String evidence = head(description) + " " + head(String.valueOf(root));
+        Optional<String> certificate = CertificateProblems.explain(evidence);
+        if (certificate.isPresent()) {
+            return certificate.get();
+        }
         for (Cause cause : CAUSES) {
             Matcher found = Pattern.compile(cause.sign).matcher(evidence);
             if (found.find()) {
