@@ -19,6 +19,7 @@ import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.TlsSockets;
 import io.github.rollcall.tool.internal.net.HostNetwork;
 import java.net.URI;
 import java.time.Duration;
@@ -29,9 +30,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -59,6 +63,10 @@ public final class AwsClients {
      * @param retries how often a call is repeated after a transient failure
      */
     public record Settings(@Nullable String region, @Nullable URI endpoint, Duration attemptTimeout, int retries) {}
+
+    /** Prepares one client at a time, because the main thread needs the other processor of a small instance. */
+    private static final Executor PREPARATION =
+            new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads("aws"));
 
     static {
         HostNetwork.preferReachableAddresses();
@@ -128,14 +136,14 @@ public final class AwsClients {
                 AwsEnvironment environment = new AwsEnvironment(System.getenv());
                 ClientFactory.warmUp(builder.get(), environment);
                 if (!AwsConfiguration.usesPlainHttp(environment)) {
-                    HttpsURLConnection.getDefaultSSLSocketFactory();
+                    TlsSockets.prepare();
                 }
             } catch (RuntimeException | LinkageError e) {
                 // The real client fails in the same way, and that failure is reported.
                 Log.of("aws").trace(e);
             }
         };
-        new DaemonThreads("aws").newThread(work).start();
+        PREPARATION.execute(work);
     }
 
     /** Returns the live counts of attempts that received a response, by {@code OPERATION STATUS}, for metrics. */

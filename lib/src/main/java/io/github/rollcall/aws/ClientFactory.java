@@ -5,6 +5,7 @@ import io.github.rollcall.aws.internal.config.AwsEnvironment;
 import io.github.rollcall.aws.internal.config.AwsFiles;
 import io.github.rollcall.aws.internal.config.SdkProfileGuard;
 import io.github.rollcall.aws.internal.config.StandardEndpoints;
+import io.github.rollcall.tool.internal.http.TlsSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -135,6 +136,7 @@ final class ClientFactory {
     private static HttpURLConnection connection(URI url, Duration timeout, ProxyVariables proxies) {
         try {
             HttpURLConnection connection = proxies.open(url);
+            TlsSockets.useFor(connection);
             int millis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
             connection.setConnectTimeout(millis);
             connection.setReadTimeout(isMultipartUpload(url) ? Math.max(millis, MULTIPART_READ_MILLIS) : millis);

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.AuthenticateRequest;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.http.KeyExchange;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -23,6 +24,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.DelegatingSslContext;
+import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
@@ -40,6 +43,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 
 /**
  * Sends jetcd's calls to an endpoint that serves: always to the same one, until it is a learner, or has no leader or no connection;
@@ -277,7 +282,19 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
                 .maxInboundMessageSize((int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE))
                 .disableRetry();
         boolean secure = url.getScheme().equals("https");
-        return (secure ? builder.sslContext(tls.grpcContext()) : builder.usePlaintext()).build();
+        return (secure ? builder.sslContext(withFastKeyExchange(tls.grpcContext())) : builder.usePlaintext()).build();
+    }
+
+    private static SslContext withFastKeyExchange(SslContext context) {
+        return new DelegatingSslContext(context) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                SSLParameters parameters = engine.getSSLParameters();
+                if (KeyExchange.reorder(parameters)) {
+                    engine.setSSLParameters(parameters);
+                }
+            }
+        };
     }
 
     /** Looked up by each new connection: names of clusters move. */

@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
@@ -69,6 +70,9 @@ public final class PemFiles {
     private final Path cert;
     private final Path key;
     private JdkSslContext last;
+    /** The pair that was tested last. The test needs a signature, which takes long in a JVM that has just started. */
+    private List<Key> testedPair = List.of();
+
     private final OutageLog unreadable = new OutageLog(Log.of("etcd"));
 
     /** @param cacert null for the JDK's own @param cert null for none, else with its key */
@@ -150,7 +154,7 @@ public final class PemFiles {
     }
 
     /** @param publicKey the certificate's: two files that are being replaced one after the other are no pair in between */
-    private static PrivateKey privateKey(Path file, PublicKey publicKey) throws GeneralSecurityException {
+    private PrivateKey privateKey(Path file, PublicKey publicKey) throws GeneralSecurityException {
         List<Block> blocks = blocks(file, KEY);
         if (blocks.isEmpty()) {
             throw new RollcallException(ExitCode.CONFIG, file + " contains no private key: expected PEM");
@@ -164,6 +168,14 @@ public final class PemFiles {
         PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm())
                 .generatePrivate(
                         new PKCS8EncodedKeySpec(block.label().equals("PRIVATE KEY") ? der : pkcs8(der, publicKey)));
+        if (!testedPair.equals(List.of(key, publicKey))) {
+            requirePair(key, publicKey);
+            testedPair = List.of(key, publicKey);
+        }
+        return key;
+    }
+
+    private static void requirePair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(SIGNATURES.getOrDefault(key.getAlgorithm(), key.getAlgorithm()));
         signature.initSign(key);
         signature.update((byte) 1);
@@ -173,7 +185,6 @@ public final class PemFiles {
         if (!signature.verify(signed)) {
             throw new GeneralSecurityException("not a pair");
         }
-        return key;
     }
 
     /**

@@ -134,6 +134,7 @@ public final class HttpCall {
         }
         HttpURLConnection http =
                 proxies == null ? (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY) : proxies.open(url);
+        TlsSockets.useFor(http);
         if (tls != null && http instanceof HttpsURLConnection https) {
             tls.accept(https);
         }
