@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
+import software.amazon.awssdk.services.s3.S3Client;
 
 @Command(
         name = "clustercron",
@@ -108,6 +109,9 @@ class ClusterCron extends Tool {
                 AwsClients.prepare(AutoScalingClient::builder);
             } else {
                 AwsClients.prepare(ElasticLoadBalancingClient::builder);
+            }
+            if (options.stream().anyMatch(word -> word.contains("s3://"))) {
+                AwsClients.prepare(S3Client::builder);
             }
         }
         Tool.main(new ClusterCron(), args);
@@ -266,8 +270,9 @@ class ClusterCron extends Tool {
 // Without UsePerfData, the JVM writes no file to /tmp.
 // Netty's buffer pools would only cost memory.
 // Netty's flight recorder events would slow down the start.
-// The heap starts small and is limited, because the default sizes grow with the memory of the host.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m -Xmx64m
+// The heap is limited, because the default sizes grow with the memory of the host.
+// A young generation of 12 MiB needs few collections at startup.
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn12m -Xmx64m
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false

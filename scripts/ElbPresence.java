@@ -221,7 +221,7 @@ class ElbPresence extends Tool {
 // TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
 // Allowing native access avoids warnings on JDK 24 and later.
 // The heap starts small, because the default size grows with the memory of the host.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms16m
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000

@@ -255,7 +255,7 @@ class EtcdAwsCluster extends Tool {
 // Netty's buffer pools would only cost memory.
 // Netty's flight recorder events would slow down the start.
 // The heap starts small and is limited, because the default sizes grow with the memory of the host.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms8m -Xmx64m
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms16m -Xmx64m
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
 // Only the optimizing compiler uses the processor's SHA and AES instructions, which large backups need.

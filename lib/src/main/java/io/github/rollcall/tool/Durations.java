@@ -48,7 +48,8 @@ public final class Durations {
         for (int i = 0; i < UNITS.size(); i++) {
             String number = parts.group(i + 1);
             if (number != null) {
-                sum = sum.plus(UNITS.get(i).getDuration().multipliedBy(Long.parseLong(number)));
+                // Duration.multipliedBy would initialize BigDecimal, which takes about 20 ms on JDK 25.
+                sum = sum.plus(Long.parseLong(number), UNITS.get(i));
             }
         }
         return sum.compareTo(LONGEST) > 0 ? LONGEST : sum;
