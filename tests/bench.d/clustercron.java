@@ -20,15 +20,17 @@
 //DEPS org.awaitility:awaitility:4.3.0
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
 
-import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
@@ -36,6 +38,11 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
 import software.amazon.awssdk.services.s3.S3Client;
 
 class ClusterCronBench {
+    private static final String ELB = "elb: clustercron installed, JDK " + ToolRunner.release(ToolRunner.NEWEST_JDK);
+    private static final String ELB_WITH_BOTO3 = "elb: python3 and boto3";
+    private static final String S3_SLOT = "S3 slot: installed clustercron";
+    private static final String S3_SLOT_WITH_BOTO3 = "S3 slot: python3 and boto3";
+
     private static final String AWS_ELB =
             "[ \"$(aws elb describe-instance-health --load-balancer-name \"$1\" --output text --query"
                     + " \"InstanceStates[?State=='InService'].InstanceId\" | tr '\\t' '\\n' | sort | head -n 1)\" = \"$2\" ]";
@@ -87,8 +94,9 @@ class ClusterCronBench {
         Measurements measured = new Measurements();
         Path caches = Files.createTempDirectory("rollcall-bench");
         try (Moto moto = Moto.start();
-                AwsProxy aws = AwsProxy.before(moto);
-                EtcdServer etcd = EtcdServer.start()) {
+                TlsFront aws = TlsFront.before(moto.url()).warmedUp();
+                EtcdServer etcd = EtcdServer.start();
+                EtcdServer secureEtcd = EtcdServer.startWithTls()) {
             String id = moto.instance().instanceId();
             String web = moto.classic();
             moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web)
@@ -103,15 +111,15 @@ class ClusterCronBench {
             for (int run = -1; run < runs; run++) {
                 System.err.println(
                         run < 0 ? "clustercron: warming up" : "clustercron: run " + (run + 1) + " of " + runs);
-                Map<String, ToolRunner> all = contestants(caches, id, web, api, arn, "run" + run);
-                all.putAll(inGroup(worker, "run" + run));
-                for (Map.Entry<String, ToolRunner> c : all.entrySet()) {
-                    ToolRunner tool = c.getValue()
-                            .aws(aws.url())
-                            .env("AWS_DEFAULT_REGION", Moto.REGION)
-                            .env("ETCDCTL_API", "3")
-                            .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
-                    measure(run < 0 ? new Measurements() : measured, c.getKey(), aws, tool);
+                for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
+                    aws.roundTrip(roundTrip);
+                    String job = "run" + run + "-" + roundTrip.toMillis();
+                    Map<String, ToolRunner> all = contestants(caches, id, web, api, arn, job, secureEtcd);
+                    all.putAll(inGroup(worker, job));
+                    if (!roundTrip.isZero()) {
+                        all.keySet().retainAll(List.of(ELB, ELB_WITH_BOTO3, S3_SLOT, S3_SLOT_WITH_BOTO3));
+                    }
+                    measure(run < 0 ? new Measurements() : measured, all, aws, etcd);
                 }
             }
         }
@@ -121,7 +129,7 @@ class ClusterCronBench {
 
     /** Each ends with 0, for this instance is master. */
     private static Map<String, ToolRunner> contestants(
-            Path caches, String id, String web, String api, String arn, String job) {
+            Path caches, String id, String web, String api, String arn, String job, EtcdServer secureEtcd) {
         ToolRunner java = ToolRunner.installed("clustercron").env("XDG_CACHE_HOME", caches.toString());
         Map<String, ToolRunner> map = new LinkedHashMap<>();
         ToolRunner.ways("clustercron")
@@ -131,7 +139,7 @@ class ClusterCronBench {
             map.put("elb: aws | sort | head", ToolRunner.command("sh", "-c", AWS_ELB, "sh", web, id));
         }
         if (ToolRunner.command("python3", "-c", "import boto3").run().exit() == 0) {
-            map.put("elb: python3 and boto3", ToolRunner.command("python3", "-c", BOTO3_ELB, web, id));
+            map.put(ELB_WITH_BOTO3, ToolRunner.command("python3", "-c", BOTO3_ELB, web, id));
         }
         map.put("alb by name: installed clustercron", java.args("--instance-id", id, "alb", api));
         map.put("alb by ARN: installed clustercron", java.args("--instance-id", id, "alb", arn));
@@ -151,6 +159,11 @@ class ClusterCronBench {
                 "slot: installed clustercron --no-overlap --keep-output",
                 java.args("--instance-id", id, "--slot", "1h", "--job", job + "o", "--no-overlap", "--keep-output")
                         .args("elb", web, "true"));
+        map.put(
+                "slot in etcd with TLS: installed clustercron",
+                java.args("--endpoints", secureEtcd.url().toString())
+                        .args(secureEtcd.tlsOptions())
+                        .args("--instance-id", id, "--slot", "1h", "--job", job, "elb", web, "true"));
         map.put("jobs: installed clustercron", java.args("jobs"));
         if (isThere(etcdctl())) {
             map.put("slot: etcdctl lock true", ToolRunner.command(etcdctl(), "lock", job, "true"));
@@ -162,18 +175,23 @@ class ClusterCronBench {
         ToolRunner java = ToolRunner.installed("clustercron").args("--instance-id", id);
         Map<String, ToolRunner> map = new LinkedHashMap<>();
         map.put("asg self: installed clustercron", java.args("asg", "self"));
-        map.put(
-                "S3 slot: installed clustercron",
-                java.args("--store", "s3://jobs/cron", "--slot", "1h", "--job", job, "asg", "self", "true"));
+        map.put(S3_SLOT, java.args("--store", "s3://jobs/cron", "--slot", "1h", "--job", job, "asg", "self", "true"));
         // The Python of moto has a boto3 that is new enough for conditional writes.
-        map.put("S3 slot: python3 and boto3", ToolRunner.command(Servers.pythonOfMoto(), "-c", BOTO3_SLOT, id, job));
+        map.put(S3_SLOT_WITH_BOTO3, ToolRunner.command(Servers.pythonOfMoto(), "-c", BOTO3_SLOT, id, job));
         return map;
     }
 
-    private static void measure(Measurements measured, String who, AwsProxy aws, ToolRunner tool) {
-        int calls = aws.calls(AwsProxy.ANY);
-        measured.addRun(who, tool);
-        measured.add(who, "AWS calls", aws.calls(AwsProxy.ANY) - calls);
+    private static void measure(Measurements into, Map<String, ToolRunner> all, TlsFront aws, EtcdServer etcd) {
+        all.forEach((who, tool) -> into.addRun(
+                who,
+                tool.env("AWS_DEFAULT_REGION", Moto.REGION)
+                        .env("ETCDCTL_API", "3")
+                        .env("ETCDCTL_ENDPOINTS", etcd.url().toString()),
+                aws));
+        if (all.containsKey(ELB_WITH_BOTO3)) {
+            into.addRatio(aws.row(ELB), "relative to boto3", aws.row(ELB_WITH_BOTO3));
+        }
+        into.addRatio(aws.row(S3_SLOT), "relative to boto3", aws.row(S3_SLOT_WITH_BOTO3));
     }
 
     private static String etcdctl() {

@@ -20,10 +20,10 @@
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
 //SOURCES ../src/main/java/io/github/rollcall/harness/aws/*.java
 
-import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.harness.aws.FleetDeparture;
@@ -33,6 +33,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Level;
@@ -61,33 +63,31 @@ class ElbPresenceBench {
                 signal.pause()
             """;
 
+    private static final String BOTO3_CALL =
+            """
+            import boto3, sys
+            boto3.client("elb").register_instances_with_load_balancer(
+                LoadBalancerName=sys.argv[1], Instances=[{"InstanceId": sys.argv[2]}])
+            """;
+
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 2;
         Measurements measured = new Measurements();
         try (Moto moto = Moto.start();
-                AwsProxy aws = AwsProxy.before(moto)) {
+                TlsFront aws = TlsFront.before(moto.url()).warmedUp()) {
             String id = moto.instance().instanceId();
             Map<String, ToolRunner> contestants = contestants();
-            for (int run = -1; run < runs; run++) {
-                for (Map.Entry<String, ToolRunner> c : contestants.entrySet()) {
-                    System.err.printf("%s: %s%n", run < 0 ? "warm-up" : "run " + (run + 1), c.getKey());
-                    String web = moto.classic();
-                    if (run < 0) {
-                        warmUp(moto, web, c.getValue().aws(aws.url()).args(web, id));
-                        continue;
-                    }
-                    measure(
-                            measured,
-                            c.getKey(),
-                            aws,
-                            moto,
-                            web,
-                            id,
-                            c.getValue().aws(aws.url()).args(web, id));
-                }
+            for (ToolRunner tool : contestants.values()) {
+                String web = moto.classic();
+                warmUp(moto, web, aws.serving(tool).args(web, id));
+            }
+            for (int run = 1; run <= runs; run++) {
+                System.err.printf("run %d: start and stop%n", run);
+                measure(measured, contestants, aws, moto, id);
             }
             System.out.printf("elb-presence, %d runs in turn after a warm-up%n%s", runs, measured);
-            System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(moto, id, runs));
+            System.out.printf("%n--register-only, %d runs in turn%n%s", runs, registrations(aws, moto, id, runs));
+            System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(aws, moto, id, runs));
         }
         System.out.printf("%n1,000 instances leave at once (simulated time), %d seeds%n%s", runs, fleet(runs));
         System.out.printf(
@@ -141,7 +141,7 @@ class ElbPresenceBench {
     }
 
     /** Runs the tool with and without polling side by side, so that both are measured over the same idle period. */
-    private static Measurements notices(Moto moto, String id, int runs) throws InterruptedException {
+    private static Measurements notices(TlsFront aws, Moto moto, String id, int runs) throws InterruptedException {
         Measurements measured = new Measurements();
         String plainName = "without --leave-on";
         String pollingName = "--leave-on spot,scale-in";
@@ -150,7 +150,7 @@ class ElbPresenceBench {
             String web = moto.classic();
             try (MetadataServer metadata = MetadataServer.of(id, "10.0.0.1").targetState("InService")) {
                 ToolRunner tool =
-                        ToolRunner.installed("elb-presence").aws(moto.url()).on(metadata);
+                        aws.serving(ToolRunner.installed("elb-presence")).on(metadata);
                 try (Run plain = tool.args("--elb", moto.classic()).start().says("ready");
                         Run polling = tool.args("--elb", web, "--leave-on", "spot,scale-in")
                                 .start()
@@ -199,28 +199,63 @@ class ElbPresenceBench {
                 "sh", "-c", "name=$1 id=$2; exec " + command + " --elb \"$name\" --instance-id \"$id\"", "sh");
     }
 
+    /** A contestant that has registered the instance in a load balancer of its own. */
+    private record Started(String who, String web, Run run, int calls) {}
+
+    /** Starts the contestants in turn, lets all of them idle for the same period, and stops them in turn. */
     private static void measure(
-            Measurements measured, String who, AwsProxy aws, Moto moto, String web, String id, ToolRunner tool)
-            throws Exception {
-        int calls = aws.calls(AwsProxy.ANY);
-        long start = System.nanoTime();
-        try (Run run = tool.start()) {
-            while (!moto.members(web).contains(id)) {
-                Thread.sleep(2);
-            }
-            measured.add(who, "start to registered s", (System.nanoTime() - start) / 1e9);
-            // By then it has given back what only the start needed.
-            Thread.sleep(7_000);
-            measured.add(who, "idle RSS MiB", Measurements.rss(run.handle()));
-            long term = System.nanoTime();
-            run.signal("TERM");
-            while (moto.members(web).contains(id)) {
-                Thread.sleep(2);
-            }
-            measured.add(who, "SIGTERM to deregistered s", (System.nanoTime() - term) / 1e9);
-            run.exit();
-            measured.add(who, "AWS calls", aws.calls(AwsProxy.ANY) - calls);
+            Measurements measured, Map<String, ToolRunner> contestants, TlsFront aws, Moto moto, String id)
+            throws InterruptedException {
+        List<Started> all = new ArrayList<>();
+        for (Map.Entry<String, ToolRunner> c : contestants.entrySet()) {
+            String web = moto.classic();
+            int calls = aws.calls();
+            long start = System.nanoTime();
+            Run run = aws.serving(c.getValue()).args(web, id).start();
+            awaitMembers(moto, web, 1, run);
+            measured.add(c.getKey(), "start to registered s", (System.nanoTime() - start) / 1e9);
+            // The contestant finishes its start before the next one needs the processors.
+            Thread.sleep(500);
+            all.add(new Started(c.getKey(), web, run, aws.calls() - calls));
         }
+        // By then each has given back the memory that only the start needed.
+        Thread.sleep(7_000);
+        for (Started started : all) {
+            try (Run run = started.run()) {
+                measured.add(started.who(), "idle RSS MiB", Measurements.rss(run.handle()));
+                int calls = aws.calls();
+                long term = System.nanoTime();
+                run.signal("TERM");
+                while (moto.members(started.web()).contains(id)) {
+                    Thread.sleep(2);
+                }
+                measured.add(started.who(), "SIGTERM to deregistered s", (System.nanoTime() - term) / 1e9);
+                run.exit();
+                measured.add(started.who(), "AWS calls", started.calls() + aws.calls() - calls);
+            }
+        }
+    }
+
+    /** Compares a registration that exits with the same call from boto3, also with a round trip. */
+    private static Measurements registrations(TlsFront aws, Moto moto, String id, int runs) {
+        Measurements measured = new Measurements();
+        String ours = "elb-presence --register-only";
+        String theirs = "one call from python3 and boto3";
+        for (int run = 1; run <= runs; run++) {
+            System.err.printf("run %d: --register-only%n", run);
+            for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
+                aws.roundTrip(roundTrip);
+                ToolRunner tool = ToolRunner.installed("elb-presence").args("--register-only", "--instance-id", id);
+                measured.addRun(ours, tool.args("--elb", moto.classic()), aws);
+                if (isThere("python3", "-c", "import boto3")) {
+                    ToolRunner script = ToolRunner.command("python3", "-c", BOTO3_CALL, moto.classic(), id);
+                    measured.addRun(theirs, script.env("AWS_DEFAULT_REGION", Moto.REGION), aws);
+                    measured.addRatio(aws.row(ours), "relative to boto3", aws.row(theirs));
+                }
+            }
+        }
+        aws.roundTrip(Duration.ZERO);
+        return measured;
     }
 
     private static Stream<Path> jars() {

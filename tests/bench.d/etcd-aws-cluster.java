@@ -26,6 +26,7 @@ import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
 import java.util.LinkedHashMap;
@@ -84,18 +85,16 @@ class EtcdAwsClusterBench {
             throws InterruptedException {
         Measurements results = new Measurements();
         progress("starting a cluster");
-        try (EtcdLab cluster = EtcdLab.cluster(3)) {
+        try (EtcdLab cluster = EtcdLab.cluster(3);
+                TlsFront aws = TlsFront.before(cluster.aws.url()).warmedUp()) {
             Node newcomer = cluster.scale(4).get(0);
             // etcd rejects additions for five seconds after a start.
             Thread.sleep(6_000);
             for (int run = 0; run <= runs; run++) {
                 progress("join, " + (run == 0 ? "warm-up" : "run " + run + " of " + runs));
                 for (Map.Entry<String, Function<Node, ToolRunner>> c : contestants.entrySet()) {
-                    measure(
-                            run == 0 ? new Measurements() : results,
-                            c.getKey(),
-                            c.getValue().apply(newcomer),
-                            cluster.aws);
+                    Measurements into = run == 0 ? new Measurements() : results;
+                    into.addRun(c.getKey(), c.getValue().apply(newcomer), aws);
                     removeUnstarted(cluster);
                 }
             }
@@ -106,6 +105,7 @@ class EtcdAwsClusterBench {
     private static Measurements founding(Map<String, Function<Node, ToolRunner>> contestants, int runs) {
         Measurements results = new Measurements();
         try (EtcdLab empty = EtcdLab.of(3);
+                TlsFront aws = TlsFront.before(empty.aws.url()).warmedUp();
                 AwsProxy theirs = AwsProxy.before(Moto.shared())) {
             List<Node> nodes = empty.nodes();
             for (int run = 0; run <= runs; run++) {
@@ -113,11 +113,8 @@ class EtcdAwsClusterBench {
                 for (Map.Entry<String, Function<Node, ToolRunner>> c : contestants.entrySet()) {
                     List<ToolRun> others =
                             c.getKey().equals(SHELL_NAME) ? List.of() : waiting(nodes.subList(1, 3), theirs);
-                    measure(
-                            run == 0 ? new Measurements() : results,
-                            c.getKey(),
-                            c.getValue().apply(nodes.get(0)),
-                            empty.aws);
+                    Measurements into = run == 0 ? new Measurements() : results;
+                    into.addRun(c.getKey(), c.getValue().apply(nodes.get(0)), aws);
                     others.forEach(ToolRun::exit);
                 }
             }
@@ -149,12 +146,6 @@ class EtcdAwsClusterBench {
 
     private static String port(String url) {
         return url.replaceFirst(".*:", "");
-    }
-
-    private static void measure(Measurements into, String who, ToolRunner tool, AwsProxy aws) {
-        int calls = aws.calls(AwsProxy.ANY);
-        into.addRun(who, tool);
-        into.add(who, "AWS calls", aws.calls(AwsProxy.ANY) - calls);
     }
 
     private static void removeUnstarted(EtcdLab lab) throws InterruptedException {

@@ -25,10 +25,12 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -59,6 +61,7 @@ class EtcdBackupBench {
             """;
 
     private final Moto moto = Moto.shared();
+    private final TlsFront aws = TlsFront.before(moto.url()).warmedUp();
     private final Path etcdctl = Path.of(Servers.program("etcd-client", "etcdctl"));
     private final ToolRunner tool = ToolRunner.installed("etcd-aws-cluster");
     private final Path folder;
@@ -92,13 +95,16 @@ class EtcdBackupBench {
             fill(etcd, megabytes);
             for (int run = 1; run <= runs; run++) {
                 System.err.println("backup " + run + " of " + runs);
-                prepare("aws s3 rm --recursive s3://bench");
-                measured.addRun(
-                        OURS,
-                        tool.aws(moto.url())
-                                .args("--backup", "--backup-url", "s3://bench/ours")
-                                .args("--endpoints", etcd.url().toString(), "--backup-temp-dir", folder.toString()));
-                measured.addRun(THEIRS, shell(SAVE).args(etcd.url().toString(), folder.toString()));
+                for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
+                    prepare("aws s3 rm --recursive s3://bench");
+                    aws.roundTrip(roundTrip);
+                    measured.addRun(
+                            OURS,
+                            tool.args("--backup", "--backup-url", "s3://bench/ours")
+                                    .args("--endpoints", etcd.url().toString(), "--backup-temp-dir", folder.toString()),
+                            aws);
+                    measured.addRun(THEIRS, shell(SAVE).args(etcd.url().toString(), folder.toString()), aws);
+                }
             }
         }
         return measured;
@@ -111,18 +117,21 @@ class EtcdBackupBench {
             EtcdLab.Node node = lab.nodes().get(0);
             for (int run = 1; run <= runs; run++) {
                 System.err.println("restore " + run + " of " + runs);
-                measured.addRun(
-                        OURS,
-                        node.own(tool)
-                                .aws(moto.url())
-                                .env("PATH", etcdctl.toAbsolutePath().getParent() + ":" + System.getenv("PATH"))
-                                .args("--backup-url", "s3://bench/ours", "--restore", "latest"));
-                if (!Files.exists(node.dataDir.resolve("member/snap/db"))) {
-                    throw new IllegalStateException("nothing was restored to " + node.dataDir);
+                for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
+                    aws.roundTrip(roundTrip);
+                    measured.addRun(
+                            OURS,
+                            node.own(tool)
+                                    .env("PATH", etcdctl.toAbsolutePath().getParent() + ":" + System.getenv("PATH"))
+                                    .args("--backup-url", "s3://bench/ours", "--restore", "latest"),
+                            aws);
+                    if (!Files.exists(node.dataDir.resolve("member/snap/db"))) {
+                        throw new IllegalStateException("nothing was restored to " + node.dataDir);
+                    }
+                    node.loseDisk();
+                    measured.addRun(THEIRS, shell(RESTORE).args(folder.toString()), aws);
+                    Servers.delete(folder.resolve("restored"));
                 }
-                node.loseDisk();
-                measured.addRun(THEIRS, shell(RESTORE).args(folder.toString()));
-                Servers.delete(folder.resolve("restored"));
             }
         }
         return measured;

@@ -28,6 +28,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.EtcdWatcher;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.BufferedReader;
@@ -118,8 +119,8 @@ class EtcdPresenceBench {
         Measurements chain = new Measurements();
         try (ContainerTargetGroup group = new ContainerTargetGroup();
                 DockerEvents events = new DockerEvents(docker);
-                Run manager = ToolRunner.withoutJbang("LbManager")
-                        .aws(group.url())
+                TlsFront aws = TlsFront.before(group.url()).warmedUp();
+                Run manager = aws.serving(ToolRunner.withoutJbang("LbManager"))
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                         .start();
                 Run presence = ToolRunner.withoutJbang("EtcdPresence")

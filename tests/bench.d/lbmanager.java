@@ -28,13 +28,13 @@ import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.StandInElb;
+import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.tool.TextTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -237,8 +237,8 @@ class LbManagerBench {
     }
 
     private static ToolRunner manager(StandInElb aws, EtcdServer etcd, String... args) {
-        return ToolRunner.installed("lbmanager")
-                .aws(aws.url())
+        return aws.https()
+                .serving(ToolRunner.installed("lbmanager"))
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .args("--aws-rate", "50")
                 .args(args);
@@ -393,30 +393,41 @@ class LbManagerBench {
         if (ToolRunner.command("python3", "-c", "import boto3").run().exit() == 0) {
             contestants.put(BOTO3, ToolRunner.command("python3", "-c", BOTO3_CALL, name(0), member(1)));
         }
-        Map<String, double[]> walls = new LinkedHashMap<>();
         try (EtcdServer etcd = EtcdServer.start();
+                EtcdServer secureEtcd = EtcdServer.startWithTls();
                 StandInElb aws = StandInElb.start()) {
-            putAll(etcd, members(2).stream().map(m -> key(name(0), m)));
+            for (String member : members(2)) {
+                etcd.put(key(name(0), member), "");
+                secureEtcd.put(key(name(0), member), "");
+            }
+            contestants.put(
+                    "lbmanager installed, etcd with TLS",
+                    ToolRunner.installed("lbmanager")
+                            .args("--once", "--endpoints", secureEtcd.url().toString())
+                            .args(secureEtcd.tlsOptions()));
             for (int run = -1; run < runs; run++) {
-                Measurements into = run < 0 ? new Measurements() : once;
-                for (Map.Entry<String, ToolRunner> c : contestants.entrySet()) {
-                    aws.make(names(1), members(1));
-                    int calls = aws.calls();
-                    long start = System.nanoTime();
-                    into.addRun(c.getKey(), withEtcdctl(c.getValue(), aws, etcd));
-                    walls.computeIfAbsent(c.getKey(), who -> new double[runs])[Math.max(0, run)] = seconds(start);
-                    if (aws.size(name(0)) != 2) {
-                        throw new IllegalStateException(c.getKey() + " has not registered the member");
-                    }
-                    into.add(c.getKey(), "AWS calls", aws.calls() - calls);
+                for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
+                    aws.https().roundTrip(roundTrip);
+                    runEachOnce(contestants, aws, etcd, run < 0 ? new Measurements() : once);
                 }
             }
         }
-        if (walls.containsKey(BOTO3)) {
-            walls.forEach((who, times) -> IntStream.range(0, runs)
-                    .forEach(run -> once.add(who, "relative to boto3", times[run] / walls.get(BOTO3)[run])));
-        }
         System.out.printf("--once, with one member to register%n%s%n", once);
+    }
+
+    private static void runEachOnce(
+            Map<String, ToolRunner> contestants, StandInElb aws, EtcdServer etcd, Measurements into) {
+        TlsFront https = aws.https();
+        contestants.forEach((who, tool) -> {
+            aws.make(names(1), members(1));
+            into.addRun(who, withEtcdctl(tool, aws, etcd), https);
+            if (aws.size(name(0)) != 2) {
+                throw new IllegalStateException(who + " has not registered the member");
+            }
+        });
+        if (contestants.containsKey(BOTO3)) {
+            contestants.keySet().forEach(who -> into.addRatio(https.row(who), "relative to boto3", https.row(BOTO3)));
+        }
     }
 
     private static boolean awscli() {
@@ -425,7 +436,8 @@ class LbManagerBench {
 
     private static ToolRunner withEtcdctl(ToolRunner tool, StandInElb aws, EtcdServer etcd) {
         Path client = Servers.unpacked("etcd-client").resolve("usr/bin");
-        return tool.aws(aws.url())
+        return aws.https()
+                .serving(tool)
                 .env("ETCDCTL_API", "3")
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .env("AWS_DEFAULT_REGION", Moto.REGION)

@@ -54,6 +54,26 @@ public final class Measurements {
         add(contestant, "peak MiB", Double.parseDouble(said[2]) / 1024);
     }
 
+    /** Runs a command that calls AWS over HTTPS, and also adds its calls and connections. The row names the round trip. */
+    public void addRun(String contestant, ToolRunner command, TlsFront aws) {
+        String row = aws.row(contestant);
+        int calls = aws.calls();
+        int connections = aws.connections();
+        addRun(row, aws.serving(command));
+        add(row, "AWS calls", aws.calls() - calls);
+        add(row, "connections", aws.connections() - connections);
+    }
+
+    /** Adds the wall time of a contestant's last run as a multiple of another contestant's last run. */
+    public void addRatio(String contestant, String figure, String other) {
+        add(contestant, figure, lastWallTime(contestant) / lastWallTime(other));
+    }
+
+    private double lastWallTime(String contestant) {
+        List<Double> times = figures.get(contestant).get("wall s");
+        return times.get(times.size() - 1);
+    }
+
     /** MiB in memory of a process and of what it has started, from proc(5). */
     public static double rss(ProcessHandle process) {
         return memory(process, "VmRSS:");

@@ -43,6 +43,7 @@ public final class StandInElb implements AutoCloseable {
     private final Map<String, String> listings = new TreeMap<>();
 
     private final AtomicInteger calls = new AtomicInteger();
+    private TlsFront https;
     private volatile long delayMillis;
     private volatile int quota = Integer.MAX_VALUE;
 
@@ -65,6 +66,14 @@ public final class StandInElb implements AutoCloseable {
     /** Where it listens; for {@code AWS_ENDPOINT_URL}. */
     public URI url() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    }
+
+    /** Returns the front that serves these load balancers over HTTPS. The first call starts it. */
+    public synchronized TlsFront https() {
+        if (https == null) {
+            https = TlsFront.before(url()).warmedUp();
+        }
+        return https;
     }
 
     /** Makes load balancers of these names with these members. */
@@ -214,7 +223,10 @@ public final class StandInElb implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (https != null) {
+            https.close();
+        }
         server.stop(0);
         threads.shutdownNow();
     }

@@ -118,6 +118,9 @@ public final class ToolRunner {
         return INSTALLED.computeIfAbsent(alias + " on " + jdk, tool -> {
             Path folder = Commands.FOLDER.resolve(jdk.getFileName()).resolve(TOGETHER.contains(alias) ? "two" : alias);
             Path bin = folder.resolve("bin");
+            if (Commands.PREPARED != null && Files.isExecutable(bin.resolve(alias))) {
+                return command(bin.resolve(alias).toString());
+            }
             // The commands are for all users, whatever root's umask is.
             Run install = withoutJbang("Install", jdk)
                     .under("sh", "-c", "umask 077; exec \"$@\"", "sh")
@@ -436,17 +439,22 @@ public final class ToolRunner {
 
     /** Where this process has its installed commands; any user may read there. */
     private static final class Commands {
-        static final Path FOLDER;
+        /** The folder of {@code tests/bench --commands}, which outlives this process, or null. */
+        static final String PREPARED = System.getenv("ROLLCALL_BENCH_COMMANDS");
 
-        static {
+        static final Path FOLDER = PREPARED != null ? Path.of(PREPARED) : temporary();
+
+        private static Path temporary() {
+            Path folder;
             try {
-                FOLDER = Files.createTempDirectory(
+                folder = Files.createTempDirectory(
                         "rollcall-installed",
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> Servers.delete(FOLDER)));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> Servers.delete(folder)));
+            return folder;
         }
     }
 }
