@@ -1,11 +1,17 @@
 package io.github.rollcall.check.internal;
 
 import io.github.rollcall.check.CheckOptions;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,12 +32,23 @@ public final class Checklist {
     private static final Fact<Boolean> ALWAYS = Fact.of(true);
 
     private final Workers workers;
+    /** The summary that each row of {@link #addPart} belongs to. A list shares this map with its groups. */
+    private final Map<String, Summary> parts;
+
     private final List<Supplier<List<Report.Row>>> entries = new CopyOnWriteArrayList<>();
 
     private record Outcome<T>(Fact.State<T> state, Optional<Finding> finding) {}
 
-    private Checklist(Workers workers) {
+    /**
+     * One row that stands for several checks with a common cause.
+     *
+     * @param combine receives the findings by the names of their checks
+     */
+    public record Summary(String name, Function<Map<String, Finding>, Finding> combine) {}
+
+    private Checklist(Workers workers, Map<String, Summary> parts) {
         this.workers = workers;
+        this.parts = parts;
     }
 
     /** Runs the checks that {@code checks} adds and the check of {@code --http}, prints the report, and returns the exit code. */
@@ -41,16 +58,15 @@ public final class Checklist {
             options.httpAddress()
                     .ifPresent(address -> list.add("--http", () -> HttpPortCheck.of(address, options.toolName())));
         });
-        System.out.print(options.isJson() ? report.json() : report.table());
-        return report.exit();
+        return report.print(options.isJson());
     }
 
     /** Runs the checks that {@code checks} adds, with a time limit for each. */
     public static Report report(Duration timeLimit, Consumer<Checklist> checks) {
         try (Workers workers = new Workers(timeLimit)) {
-            Checklist list = new Checklist(workers);
+            Checklist list = new Checklist(workers, new ConcurrentHashMap<>());
             checks.accept(list);
-            return new Report(list.rows());
+            return new Report(list.summarize(list.rows()));
         }
     }
 
@@ -98,12 +114,43 @@ public final class Checklist {
 
     /** Adds a group of checks that depends on a fact. */
     public <P> void group(String name, Fact<P> needed, BiConsumer<Checklist, P> checks) {
-        Checklist group = new Checklist(workers);
+        Checklist group = new Checklist(workers, parts);
         var unused = start(name, needed, value -> {
             checks.accept(group, value);
             return new Outcome<>(new Fact.Known<>(true), Optional.empty());
         });
         entries.add(group::rows);
+    }
+
+    /** Adds a check that appears only in a summary. A second check with the same name is ignored. */
+    public <P> void addPart(Summary summary, String name, Fact<P> needed, Function<P, Finding> check) {
+        if (parts.putIfAbsent(name, summary) == null) {
+            add(name, needed, check);
+        }
+    }
+
+    /**
+     * Makes a request that the real run does not make. Call it within a check. It gives up before that check's time limit, so
+     * that a request without a response cannot fail the check.
+     *
+     * @throws RollcallException if the request fails or takes too long
+     */
+    public <T> T attempt(Supplier<T> request) {
+        return workers.attempt(request);
+    }
+
+    /** Adds a check whose requests the real run does not make. If one fails or takes too long, the row is "not checked". */
+    public <P> void addOptional(String name, Fact<P> needed, Function<P, Finding> check) {
+        add(name, needed, value -> optionally(() -> check.apply(value)));
+    }
+
+    /** Runs such a check within another check. */
+    public Finding optionally(Supplier<Finding> check) {
+        try {
+            return attempt(check);
+        } catch (RollcallException e) {
+            return Finding.failed(e).orNotChecked();
+        }
     }
 
     /** Closes a resource after the last check, and returns the resource. */
@@ -136,5 +183,24 @@ public final class Checklist {
             rows.addAll(entries.get(i).get());
         }
         return rows;
+    }
+
+    /** Replaces the parts of each summary with one row, at the position of the first part. */
+    private List<Report.Row> summarize(List<Report.Row> rows) {
+        List<Report.Row> result = new ArrayList<>();
+        Set<Summary> done = new HashSet<>();
+        for (Report.Row row : rows) {
+            Summary summary = parts.get(row.check());
+            if (summary == null) {
+                result.add(row);
+            } else if (done.add(summary)) {
+                Map<String, Finding> findings = new TreeMap<>();
+                rows.stream()
+                        .filter(part -> summary.equals(parts.get(part.check())))
+                        .forEach(part -> findings.put(part.check(), part.finding()));
+                result.add(new Report.Row(summary.name(), summary.combine().apply(findings)));
+            }
+        }
+        return result;
     }
 }

@@ -3,6 +3,7 @@ package io.github.rollcall.check.internal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** A value that one check looks up and other checks depend on, such as a connection or a target group. */
@@ -24,6 +25,11 @@ public final class Fact<T> {
     /** Returns a fact that needs no lookup. */
     public static <T> Fact<T> of(T value) {
         return new Fact<>(CompletableFuture.completedFuture(new Known<>(value)));
+    }
+
+    /** Returns a fact that is derived from this one. The function must be quick and must not throw. */
+    public <R> Fact<R> map(Function<T, R> derive) {
+        return and(this, (own, same) -> derive.apply(own));
     }
 
     /** Returns a fact with this value that is known once both facts are known. */

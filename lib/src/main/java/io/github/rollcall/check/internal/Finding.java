@@ -67,9 +67,19 @@ public record Finding(Result result, String detail, String remedy, int exit) {
         return new Finding(Result.FAILED, detail, remedy, code);
     }
 
-    /** Reports an error. If it has no remedy, a general remedy for its exit code is used. */
+    /** Reports an error, with the remedy that the error names. */
     public static Finding failed(RollcallException error) {
-        return failed(error.exit(), error.problem(), error.remedy().isEmpty() ? remedy(error.exit()) : error.remedy());
+        return failed(error, Remedies.general(error));
+    }
+
+    /**
+     * Reports an error.
+     *
+     * @param fallback the remedy if the error names none
+     */
+    public static Finding failed(RollcallException error, String fallback) {
+        RollcallException split = Remedies.separate(error, fallback);
+        return failed(error.exit(), split.problem(), split.remedy());
     }
 
     /** Returns true if the check failed. */
@@ -85,14 +95,5 @@ public record Finding(Result result, String detail, String remedy, int exit) {
     /** Turns a failure into "not checked", for a request that only the check needs. Other findings are returned unchanged. */
     public Finding orNotChecked() {
         return isFailed() ? notChecked(detail, remedy) : this;
-    }
-
-    private static String remedy(int exit) {
-        return switch (exit) {
-            case ExitCode.UNAVAILABLE -> "check the address, the route and the security groups";
-            case ExitCode.TEMPORARY -> "run the check again";
-            case ExitCode.REFUSED -> "check the credentials and their permissions";
-            default -> "correct the configuration";
-        };
     }
 }

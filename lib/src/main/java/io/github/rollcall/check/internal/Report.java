@@ -1,12 +1,15 @@
 package io.github.rollcall.check.internal;
 
+import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import io.github.rollcall.check.internal.Finding.Result;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +25,43 @@ public record Report(List<Row> rows) {
     /** Returns 0 if no check failed, and otherwise the highest exit code of a failed check. */
     public int exit() {
         return rows.stream().mapToInt(row -> row.finding().exit()).max().orElse(ExitCode.OK);
+    }
+
+    /** Prints the report on stdout, in the form that suits its destination, and returns the exit code. */
+    public int print(boolean isJson) {
+        System.out.print(
+                isJson
+                        ? json()
+                        : Terminal.ofStdout()
+                                .map(terminal -> new TerminalReport(terminal).format(this))
+                                .orElseGet(this::table));
+        return exit();
+    }
+
+    /** Reads the output of {@link #json}, or returns empty if the text is something else. */
+    public static Optional<Report> parse(String json) {
+        try {
+            JsonReport report = new Gson().fromJson(json, JsonReport.class);
+            return Optional.ofNullable(report)
+                    .map(JsonReport::checks)
+                    .map(checks -> new Report(checks.stream()
+                            .map(check -> check.toRow(report.exit()))
+                            .toList()));
+        } catch (JsonParseException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private record JsonReport(int exit, List<JsonRow> checks) {}
+
+    private record JsonRow(String check, String result, String detail, String remedy) {
+        Row toRow(int exit) {
+            Result parsed = Stream.of(Result.values())
+                    .filter(value -> value.toString().equals(result))
+                    .findFirst()
+                    .orElseThrow(IllegalArgumentException::new);
+            return new Row(check, new Finding(parsed, detail, remedy, parsed == Result.FAILED ? exit : ExitCode.OK));
+        }
     }
 
     /** Returns the table and a summary. A remedy has its own line below the detail, because both can be long. */
@@ -62,7 +102,7 @@ public record Report(List<Row> rows) {
                         .toJson(report) + "\n";
     }
 
-    private String summary() {
+    String summary() {
         return Stream.of(Result.values())
                 .map(result -> result + ": "
                         + rows.stream()

@@ -9,6 +9,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -56,18 +57,33 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** The check has its own thread, because a thread that is blocked on a socket cannot be interrupted. */
-    private <T> T supervise(Supplier<T> check, Function<Finding, T> onFailure) {
-        FutureTask<T> task = new FutureTask<>(check::get);
-        new DaemonThreads("check").newThread(task).start();
+    /** Waits for two thirds of the time limit, which leaves the calling check time to report the failure. */
+    <T> T attempt(Supplier<T> request) {
         try {
-            return task.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+            return within(timeLimit.multipliedBy(2).dividedBy(3), request);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RollcallException known ? known : new CompletionException(e.getCause());
+        }
+    }
+
+    private <T> T supervise(Supplier<T> check, Function<Finding, T> onFailure) {
+        try {
+            return within(timeLimit, check);
         } catch (ExecutionException e) {
             return onFailure.apply(failure(e));
+        }
+    }
+
+    /** The work has its own thread, because a thread that is blocked on a socket cannot be interrupted. */
+    private static <T> T within(Duration limit, Supplier<T> work) throws ExecutionException {
+        FutureTask<T> task = new FutureTask<>(work::get);
+        new DaemonThreads("check").newThread(task).start();
+        try {
+            return task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | InterruptedException e) {
             task.cancel(true);
-            return onFailure.apply(Finding.failed(
-                    new RollcallException(ExitCode.UNAVAILABLE, "no result within " + Durations.format(timeLimit))));
+            throw new ExecutionException(
+                    new RollcallException(ExitCode.UNAVAILABLE, "no result within " + Durations.format(limit)));
         }
     }
 
