@@ -1,17 +1,20 @@
 package io.github.rollcall.check;
 
+import io.github.rollcall.check.internal.UnitCheck;
 import io.github.rollcall.tool.OptionGroup;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * The option {@code --check}. Use this class as a {@code @Mixin} if the command has its own {@code --json} option, and {@link
+ * The options {@code --check} and {@code --check-unit}. Use this class as a {@code @Mixin} if the command has its own {@code --json} option, and {@link
  * WithJson} otherwise.
  */
 @NullMarked
@@ -26,6 +29,16 @@ public class CheckOptions extends OptionGroup {
             description = "Test everything that this command line needs, including permissions, print a report and"
                     + " exit. It is safe in production.")
     private boolean isRequested;
+
+    // As with --help, the command's required parameters are then not required.
+    @Option(
+            names = "--check-unit",
+            order = 1,
+            paramLabel = "UNIT",
+            help = true,
+            description =
+                    "Run --check with the user, variables and options of an installed systemd unit. It needs root.")
+    private @Nullable String unit;
 
     /** Creates the options with their defaults, which request no check. */
     public CheckOptions() {}
@@ -50,6 +63,27 @@ public class CheckOptions extends OptionGroup {
     /** Returns the name of the tool that these options belong to, or an empty string if they belong to none. */
     public String toolName() {
         return command == null ? "" : command.root().name();
+    }
+
+    /** Runs {@code --check-unit}, if it was given. */
+    @Override
+    protected OptionalInt runInsteadOfCommand() {
+        if (unit == null || command == null) {
+            return OptionalInt.empty();
+        }
+        ParseResult parsed = command.commandLine().getParseResult();
+        if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
+            return OptionalInt.empty();
+        }
+        check(
+                parsed.matchedPositionals().isEmpty() && parsed.unmatched().isEmpty(),
+                "--check-unit takes all arguments from the unit");
+        for (OptionSpec option : parsed.matchedOptions()) {
+            check(
+                    option.longestName().matches("--(check-unit|check|json|verbose|log-format)|-q"),
+                    option.names()[0] + " cannot be used with --check-unit, which takes all options from the unit");
+        }
+        return OptionalInt.of(UnitCheck.of(unit, toolName()).print(isJson()));
     }
 
     /** The options {@code --check} and {@code --json}, for a command that prints no other JSON. */

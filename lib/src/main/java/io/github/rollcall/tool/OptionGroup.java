@@ -1,6 +1,7 @@
 package io.github.rollcall.tool;
 
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** Options with the variables that are their defaults: a {@link Tool}'s own, or a group that commands have by {@code @Mixin}. Not thread-safe. */
 public abstract class OptionGroup {
@@ -10,6 +11,15 @@ public abstract class OptionGroup {
     /** {@link Tool} gives its variables so, before the command line is parsed. @param variables immutable */
     public void readEnvironment(Map<String, String> variables) {
         environment = variables;
+    }
+
+    /**
+     * Lets an option of a {@code @Mixin} replace the command, as {@code --help} does. The default does nothing.
+     *
+     * @return the exit code, or empty if the command is to run
+     */
+    protected OptionalInt runInsteadOfCommand() {
+        return OptionalInt.empty();
     }
 
     /** The variables that options have for defaults. */

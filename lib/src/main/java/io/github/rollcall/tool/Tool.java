@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import picocli.CommandLine;
@@ -187,11 +188,26 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         Tool tool = commands.get(commands.size() - 1).getCommand();
         tool.logging.apply();
         try {
-            return new CommandLine.RunLast().execute(parsed);
+            return replacement(tool.spec).orElseGet(() -> new CommandLine.RunLast().execute(parsed));
+        } catch (RollcallException e) {
+            return failed(e, tool.spec.commandLine());
         } catch (Error e) {
             // picocli lets it through, and the JVM would end with 1, which means something else of some tools.
             return internalError(Log.of(tool.name()), e);
         }
+    }
+
+    private static OptionalInt replacement(CommandSpec command) {
+        for (CommandSpec mixin : command.mixins().values()) {
+            OptionalInt code = mixin.userObject() instanceof OptionGroup options
+                    ? options.runInsteadOfCommand()
+                    : OptionalInt.empty();
+            code = code.isPresent() ? code : replacement(mixin);
+            if (code.isPresent()) {
+                return code;
+            }
+        }
+        return OptionalInt.empty();
     }
 
     private static int misused(CommandLine line, String message) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,5 +94,28 @@ abstract class BootScene {
 
     MetadataServer metadata(String instanceId, String address) {
         return closedAfterwards(MetadataServer.of(instanceId, address)).withRole("ASIAROLLCALLTEST", "test", "token");
+    }
+
+    /** Creates an Auto Scaling group of one instance in the guests' subnet, and returns the instance's ID. */
+    String instanceInGroup() {
+        String name = Moto.name("etcd");
+        String network = moto.ec2.createVpc(r -> r.cidrBlock(Vpc.SUBNET)).vpc().vpcId();
+        // The lower half of the subnet has the address of the exposed servers.
+        String subnet = moto.ec2
+                .createSubnet(r -> r.vpcId(network).cidrBlock("192.0.2.128/26"))
+                .subnet()
+                .subnetId();
+        moto.scaling.createLaunchConfiguration(
+                r -> r.launchConfigurationName(name).imageId("ami-12c6146b").instanceType("t3.micro"));
+        moto.scaling.createAutoScalingGroup(r -> r.autoScalingGroupName(name)
+                .launchConfigurationName(name)
+                .minSize(1)
+                .maxSize(1)
+                .vpcZoneIdentifier(subnet));
+        Map.of("join", "LAUNCHING", "leave", "TERMINATING")
+                .forEach((hook, transition) -> moto.scaling.putLifecycleHook(r -> r.autoScalingGroupName(name)
+                        .lifecycleHookName(hook)
+                        .lifecycleTransition("autoscaling:EC2_INSTANCE_" + transition)));
+        return moto.group(name).get(0);
     }
 }

@@ -8,7 +8,6 @@ import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.install.boot.FaultyServer.Fault;
 import java.io.IOException;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -21,29 +20,6 @@ class OtherRecipesBootTest extends BootScene {
         EtcdServer etcd = closedAfterwards(EtcdServer.start());
         vpc.expose(etcd.url(), 2379);
         return etcd;
-    }
-
-    /** Creates an Auto Scaling group of one instance in the guests' subnet, and returns the instance's ID. */
-    private String instanceInGroup() {
-        String name = Moto.name("etcd");
-        String network = moto.ec2.createVpc(r -> r.cidrBlock(Vpc.SUBNET)).vpc().vpcId();
-        // The lower half of the subnet has the address of the exposed servers.
-        String subnet = moto.ec2
-                .createSubnet(r -> r.vpcId(network).cidrBlock("192.0.2.128/26"))
-                .subnet()
-                .subnetId();
-        moto.scaling.createLaunchConfiguration(
-                r -> r.launchConfigurationName(name).imageId("ami-12c6146b").instanceType("t3.micro"));
-        moto.scaling.createAutoScalingGroup(r -> r.autoScalingGroupName(name)
-                .launchConfigurationName(name)
-                .minSize(1)
-                .maxSize(1)
-                .vpcZoneIdentifier(subnet));
-        Map.of("join", "LAUNCHING", "leave", "TERMINATING")
-                .forEach((hook, transition) -> moto.scaling.putLifecycleHook(r -> r.autoScalingGroupName(name)
-                        .lifecycleHookName(hook)
-                        .lifecycleTransition("autoscaling:EC2_INSTANCE_" + transition)));
-        return moto.group(name).get(0);
     }
 
     @Test

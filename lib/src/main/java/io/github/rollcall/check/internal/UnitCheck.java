@@ -1,0 +1,154 @@
+package io.github.rollcall.check.internal;
+
+import io.github.rollcall.check.internal.Report.Row;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Implements {@code --check-unit}. It runs the tool's commands of an installed unit with {@code --check}, in a transient unit. */
+@NullMarked
+public final class UnitCheck {
+    private record Output(int exit, String text) {}
+
+    private final UnitFile unit;
+    private final Map<String, String> shown;
+
+    private UnitCheck(UnitFile unit, Map<String, String> shown) {
+        this.unit = unit;
+        this.shown = shown;
+    }
+
+    /**
+     * Checks a unit.
+     *
+     * @param tool the name of the command that the unit must run
+     * @throws RollcallException if the unit cannot be checked
+     */
+    public static Report of(String name, String tool) {
+        if (!name.matches("[\\w:.\\\\][\\w:.\\\\@-]*") || name.matches(".*@(\\.service|\\.timer)?")) {
+            throw new RollcallException(
+                    ExitCode.USAGE,
+                    "--check-unit is " + Printable.quote(name)
+                            + ": expected the name of a service, with its instance if it is a template");
+        }
+        if (!"root".equals(System.getProperty("user.name"))) {
+            throw RollcallException.withRemedy(ExitCode.REFUSED, "--check-unit needs root", "run it with sudo", null);
+        }
+        String service = name.replaceFirst("\\.(service|timer)$", "") + ".service";
+        Map<String, String> shown = new HashMap<>();
+        systemctl("show", "--property=Id,LoadState,User,Group,NeedDaemonReload", service)
+                .lines()
+                .map(line -> line.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> shown.put(pair[0], pair[1]));
+        if (!"loaded".equals(shown.get("LoadState"))) {
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    "the unit " + service + " is " + shown.get("LoadState"),
+                    "see systemctl status " + service,
+                    null);
+        }
+        String id = shown.getOrDefault("Id", service);
+        return new UnitCheck(UnitFile.parse(id, systemctl("cat", id)), shown).check(tool);
+    }
+
+    private Report check(String tool) {
+        List<List<String>> commands = Stream.of("ExecStartPre", "ExecStart")
+                .flatMap(key -> unit.values(key).stream())
+                .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream())
+                .toList();
+        if (commands.isEmpty()) {
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    unit.name() + " does not start the command " + tool,
+                    "give --check-unit to the installed command that its ExecStart= names",
+                    null);
+        }
+        Finding files = files();
+        List<Row> rows = new ArrayList<>(List.of(new Row("unit", files)));
+        if (!files.isFailed()) {
+            commands.forEach(command -> rows.addAll(rowsOf(command)));
+        }
+        return new Report(rows);
+    }
+
+    private Finding files() {
+        for (String value : unit.values("EnvironmentFile")) {
+            String file = unit.expand(value);
+            if (file.matches("/[^*?\\[]*") && Files.notExists(Path.of(file))) {
+                return Finding.failed(
+                        ExitCode.CONFIG,
+                        unit.name() + " needs the file " + file,
+                        "create it as the comments in 'systemctl cat " + unit.name() + "' describe");
+            }
+        }
+        if ("yes".equals(shown.get("NeedDaemonReload"))) {
+            return Finding.warning(
+                    "the files of " + unit.name() + " were checked, but systemd still uses an earlier version",
+                    "run systemctl daemon-reload");
+        }
+        String user = shown.getOrDefault("User", "");
+        return Finding.ok(unit.name() + " is checked as the user " + (user.isEmpty() ? "root" : user));
+    }
+
+    private List<Row> rowsOf(List<String> command) {
+        String copy = "rollcall-check-" + UUID.randomUUID().toString().substring(0, 8);
+        List<String> line = new ArrayList<>(List.of(
+                "systemd-run",
+                "--quiet",
+                "--wait",
+                "--pipe",
+                "--collect",
+                "--unit=" + copy,
+                "--description=Check of " + unit.name()));
+        UnitCopy.properties(unit, shown).forEach(property -> line.add("--property=" + property));
+        line.add("--");
+        line.addAll(command);
+        Output output = run(line);
+        return Report.parse(output.text())
+                .filter(report -> report.exit() == output.exit())
+                .map(Report::rows)
+                .orElseGet(() -> List.of(new Row(
+                        "command",
+                        Finding.failed(
+                                output.exit() >= ExitCode.USAGE && output.exit() <= ExitCode.CONFIG
+                                        ? output.exit()
+                                        : ExitCode.CONFIG,
+                                "the unit's command exited with " + output.exit() + " before it could run the checks",
+                                "see the message on stderr, or journalctl -u " + copy))));
+    }
+
+    private static String systemctl(String... arguments) {
+        Output output = run(Stream.concat(Stream.of("systemctl", "--no-pager"), Stream.of(arguments))
+                .toList());
+        if (output.exit() != 0) {
+            throw new RollcallException(
+                    ExitCode.UNAVAILABLE, "systemctl " + arguments[0] + " exited with " + output.exit());
+        }
+        return output.text();
+    }
+
+    private static Output run(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().put("SYSTEMD_COLORS", "0");
+        try {
+            Process process = builder.start();
+            process.getOutputStream().close();
+            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Output(process.onExit().join().exitValue(), text);
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "--check-unit needs systemd", e);
+        }
+    }
+}

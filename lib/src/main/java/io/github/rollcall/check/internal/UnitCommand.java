@@ -1,0 +1,92 @@
+package io.github.rollcall.check.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** Turns a command of a unit into one that runs the tool with {@code --check}, and that starts nothing else. Pure. */
+@NullMarked
+final class UnitCommand {
+    private static final List<String> OPTIONS = List.of("--check", "--json");
+    private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da)?sh");
+
+    /** One command of a shell script, and the operator that ends it. */
+    private static final Pattern SIMPLE_COMMAND = Pattern.compile(
+            "((?:[^;&|\\n'\"\\\\]++|\\\\.|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\")*+)(&&|\\|\\||[;&|\\n]|\\z)",
+            Pattern.DOTALL);
+
+    /** These commands only test something or set variables, so they may run beside the service. */
+    private static final Pattern HARMLESS = Pattern.compile(
+            "(\\[|test|type|command -v|set|export|unset|cd)\\s.*|(\\w+=([^\\s'\"]|'[^']*'|\"[^\"]*\")*\\s*)*",
+            Pattern.DOTALL);
+
+    private static final Pattern SIDE_EFFECT = Pattern.compile("[`<>]|\\$\\(");
+
+    private UnitCommand() {}
+
+    /**
+     * Returns the words of the check, or empty if the command does not run the tool. systemd still replaces their variables.
+     *
+     * @param line the value of a setting such as {@code ExecStart=}
+     */
+    static Optional<List<String>> withCheck(UnitFile unit, String line, String tool) {
+        String prefixes = line.replaceFirst("(?s)[^-@:+!|].*", "");
+        List<String> words = new ArrayList<>(unit.words(line.substring(prefixes.length())));
+        if (words.isEmpty()) {
+            return Optional.empty();
+        }
+        if (words.get(0).equals(tool) || words.get(0).endsWith("/" + tool)) {
+            words.addAll(1, OPTIONS);
+        } else if (words.size() > 2
+                && SHELL.matcher(words.get(0)).matches()
+                && words.get(1).matches("-[eu]*c[eu]*")) {
+            Optional<String> script = script(unit, words.get(2), tool);
+            if (script.isEmpty()) {
+                return Optional.empty();
+            }
+            words.set(2, script.get());
+        } else {
+            return Optional.empty();
+        }
+        if (!prefixes.matches("-?")) {
+            throw unit.unsupported("the prefix " + prefixes + " for " + tool);
+        }
+        if (words.contains(";")) {
+            throw unit.unsupported("several commands in one line");
+        }
+        return Optional.of(words);
+    }
+
+    /** Cuts the script after the tool, because what follows is the service itself. Only the tool writes to stdout. */
+    private static Optional<String> script(UnitFile unit, String script, String tool) {
+        Pattern call =
+                Pattern.compile("(?:exec\\s+)?((?:[^\\s=]*/)?" + Pattern.quote(tool) + ")(\\s.*)?", Pattern.DOTALL);
+        Optional<String> obstacle = Optional.empty();
+        Matcher command = SIMPLE_COMMAND.matcher(script);
+        for (int start = 0;
+                start < script.length()
+                        && command.region(start, script.length()).lookingAt();
+                start = command.end()) {
+            String text = command.group(1).strip();
+            Matcher found = call.matcher(text);
+            boolean isTool = found.matches();
+            boolean isHarmless = !SIDE_EFFECT.matcher(text).find()
+                    && (isTool
+                            || (HARMLESS.matcher(text).matches()
+                                    && !command.group(2).matches("[&|]")));
+            obstacle = isHarmless ? obstacle : obstacle.or(() -> Optional.of(text));
+            if (isTool) {
+                if (obstacle.isPresent()) {
+                    throw unit.unsupported("the shell command '" + obstacle.get() + "'");
+                }
+                String arguments = found.group(2) == null ? "" : found.group(2);
+                return Optional.of("exec 3>&1 >&2; " + script.substring(0, start) + " exec " + found.group(1) + " "
+                        + String.join(" ", OPTIONS) + arguments + " >&3");
+            }
+        }
+        return Optional.empty();
+    }
+}

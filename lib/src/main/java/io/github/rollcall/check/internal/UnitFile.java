@@ -1,0 +1,159 @@
+package io.github.rollcall.check.internal;
+
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The section {@code [Service]} of a unit and its drop-ins, as systemd.syntax(7) and systemd.unit(5) describe it. Pure.
+ *
+ * @param name the full name, such as {@code elb-presence@nginx.service}
+ * @param settings the assignments in their order, with their specifiers
+ */
+@NullMarked
+record UnitFile(String name, List<Setting> settings) {
+    private static final Pattern SPECIFIER = Pattern.compile("%(.)");
+    private static final Pattern HEX_ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
+    private static final Map<Character, Character> ESCAPES =
+            Map.of('n', '\n', 't', '\t', 'r', '\r', 's', ' ', '\\', '\\', '"', '"', '\'', '\'');
+
+    /** One assignment. An empty value resets a list. */
+    record Setting(String key, String value) {}
+
+    /** Parses the output of {@code systemctl cat}. */
+    static UnitFile parse(String name, String text) {
+        List<Setting> settings = new ArrayList<>();
+        boolean isInService = false;
+        String pending = "";
+        for (String raw : text.lines().map(String::strip).toList()) {
+            if (raw.startsWith("#") || raw.startsWith(";")) {
+                continue;
+            }
+            String line = pending + raw;
+            if (line.replace("\\\\", "").endsWith("\\")) {
+                pending = line.substring(0, line.length() - 1) + " ";
+                continue;
+            }
+            pending = "";
+            int equals = line.indexOf('=');
+            if (line.startsWith("[")) {
+                isInService = line.equals("[Service]");
+            } else if (isInService && equals > 0) {
+                settings.add(new Setting(
+                        line.substring(0, equals).strip(),
+                        line.substring(equals + 1).strip()));
+            }
+        }
+        return new UnitFile(name, List.copyOf(settings));
+    }
+
+    /** Returns the assignments of a list that follow its last reset. */
+    List<String> values(String key) {
+        List<String> values = new ArrayList<>();
+        for (Setting setting : settings) {
+            if (setting.key().equals(key) && setting.value().isEmpty()) {
+                values.clear();
+            } else if (setting.key().equals(key)) {
+                values.add(setting.value());
+            }
+        }
+        return values;
+    }
+
+    /** Splits a value into words, removes their quotes and escapes, and replaces their specifiers. */
+    List<String> words(String value) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        boolean isInWord = false;
+        char quote = 0;
+        int i = 0;
+        while (i < value.length()) {
+            char c = value.charAt(i++);
+            if (quote == 0 && Character.isWhitespace(c)) {
+                if (isInWord) {
+                    words.add(expand(word.toString()));
+                }
+                word.setLength(0);
+                isInWord = false;
+                continue;
+            }
+            isInWord = true;
+            if (c == '\\' && i < value.length()) {
+                Character escaped = ESCAPES.get(value.charAt(i));
+                if (escaped == null && String.valueOf(value.charAt(i)).matches("[abfvxuU0-7;]")) {
+                    throw unsupported("the escape \\" + value.charAt(i));
+                }
+                word.append(escaped == null ? "\\" + value.charAt(i) : escaped.toString());
+                i++;
+            } else if (c == quote) {
+                quote = 0;
+            } else if (quote == 0 && (c == '"' || c == '\'')) {
+                quote = c;
+            } else {
+                word.append(c);
+            }
+        }
+        if (isInWord) {
+            words.add(expand(word.toString()));
+        }
+        return words;
+    }
+
+    /** Replaces the specifiers, which systemd does not do for a transient unit. */
+    String expand(String text) {
+        return SPECIFIER
+                .matcher(text)
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(specifier(found.group(1).charAt(0))));
+    }
+
+    private String specifier(char letter) {
+        String stem = name.substring(0, name.lastIndexOf('.'));
+        int at = stem.indexOf('@');
+        String prefix = at < 0 ? stem : stem.substring(0, at);
+        String instance = at < 0 ? "" : stem.substring(at + 1);
+        return switch (letter) {
+            case '%' -> "%";
+            case 'n' -> name;
+            case 'N' -> stem;
+            case 'p' -> prefix;
+            case 'P' -> unescape(prefix);
+            case 'i' -> instance;
+            case 'I' -> unescape(instance);
+            case 't' -> "/run";
+            case 'S' -> "/var/lib";
+            case 'C' -> "/var/cache";
+            case 'L' -> "/var/log";
+            case 'E' -> "/etc";
+            default -> {
+                if (Character.isLetterOrDigit(letter)) {
+                    throw unsupported("the specifier %" + letter);
+                }
+                yield "%" + letter;
+            }
+        };
+    }
+
+    private static String unescape(String part) {
+        String bytes = HEX_ESCAPE
+                .matcher(part.replace('-', '/'))
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the error for a unit whose check could differ from the real start, or could have an effect. */
+    RollcallException unsupported(String what) {
+        return RollcallException.withRemedy(
+                ExitCode.CONFIG,
+                name + " uses " + what + ", which --check-unit does not support",
+                "run the unit's command with --check instead",
+                null);
+    }
+}

@@ -1,0 +1,133 @@
+package io.github.rollcall.check.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how {@code --check-unit} reads a unit. {@code CheckUnitBootTest} runs it under systemd. */
+class UnitCommandTest {
+    private static UnitFile unit(String service) {
+        return UnitFile.parse(
+                "app@web-1.service",
+                "[Unit]\nDescription=App\n[Service]\n" + service + "\n[Install]\nAlias=b.service\n");
+    }
+
+    private static List<List<String>> checks(UnitFile unit, String tool) {
+        return unit.values("ExecStart").stream()
+                .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream())
+                .toList();
+    }
+
+    @Test
+    void everyExampleUnitHasOneCheck() throws IOException {
+        try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".service")).toList()) {
+                UnitFile unit =
+                        UnitFile.parse(file.getFileName().toString().replace("@", "@app"), Files.readString(file));
+                assertThat(Stream.of("elb-presence", "lbmanager", "etcd-presence", "etcd-aws-cluster", "clustercron")
+                                .flatMap(tool -> checks(unit, tool).stream()))
+                        .as("%s", file)
+                        .singleElement()
+                        .asString()
+                        .contains("--check")
+                        .doesNotContain("exec etcd");
+            }
+        }
+    }
+
+    @Test
+    void aDropInReplacesTheCommand() {
+        UnitFile unit = unit("ExecStart=/bin/tool old\n# /etc/override.conf\n[Service]\nExecStart=\n"
+                + "ExecStart=-/opt/tool --job=%i \\\n# a comment\n \"%I 100%%\" $OPTIONS -- server");
+
+        assertThat(checks(unit, "tool"))
+                .containsExactly(List.of(
+                        "/opt/tool", "--check", "--json", "--job=web-1", "web/1 100%", "$OPTIONS", "--", "server"));
+    }
+
+    @Test
+    void aScriptEndsWithTheTool() {
+        assertThat(checks(
+                                unit(
+                                        "ExecStart=/bin/sh -c 'A=\"x; y\"; type b && /bin/tool \"c && d\" $$E && exec b; reboot'"),
+                                "tool")
+                        .get(0)
+                        .get(2))
+                .isEqualTo("exec 3>&1 >&2; A=\"x; y\"; type b && exec /bin/tool --check --json \"c && d\" $$E >&3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/bin/sh -c 'rm -r /data; /bin/tool'",
+                "/bin/sh -c 'A=$(reboot); /bin/tool'",
+                "/bin/sh -c '/bin/tool > /etc/file'",
+                "/bin/sh -c 'A=1 reboot; /bin/tool'",
+                "+/bin/tool",
+                "/bin/tool %H",
+                "/bin/tool \\x41",
+                "/bin/tool ; /bin/reboot"
+            })
+    void aCommandThatCouldHaveAnEffectOrAnotherMeaningIsRefused(String command) {
+        assertThatThrownBy(() -> checks(unit("ExecStart=" + command), "tool")).hasMessageContaining("does not support");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/bin/other tool",
+                "/bin/sh -c 'echo /bin/tool'",
+                "/bin/my-tool",
+                "/bin/sh -c 'echo \"; /bin/tool'"
+            })
+    void anotherProgramIsNeverRun(String command) {
+        assertThat(checks(unit("ExecStart=" + command), "tool")).isEmpty();
+    }
+
+    @Test
+    void theCopyHasTheSandboxButNoCommandsAndNoSharedRuntimeFolder() {
+        UnitFile unit = unit(
+                "Type=notify\nExecStopPost=/bin/deregister\nRestart=always\nRuntimeDirectory=app-%i\nDynamicUser=yes\n"
+                        + "Environment=A=%i \"B=c d\"\nEnvironmentFile=-/etc/default/%p\nProtectSystem=strict");
+
+        assertThat(UnitCopy.properties(unit, Map.of("User", "app", "Group", "")))
+                .containsExactly(
+                        "User=app",
+                        "Environment=\"RUNTIME_DIRECTORY=/run/app-web-1\"",
+                        "DynamicUser=yes",
+                        "Environment=\"A=web-1\" \"B=c d\"",
+                        "EnvironmentFile=-/etc/default/app",
+                        "ProtectSystem=strict",
+                        "TemporaryFileSystem=\"/run/app-web-1:mode=1777\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ElbPresence, --check-unit=a --elb=web, --elb",
+        "ClusterCron, --check-unit=a asg self true, all arguments",
+        "LbManager, announce --check-unit=a@, template",
+        "LbManager, --check-unit=a*, name of a service",
+        "EtcdAwsCluster, --check-unit=a --leave, --leave",
+        "EtcdPresence, --check-unit=, name of a service",
+        "LbManager, purge --check-unit=a, --check-unit"
+    })
+    void aMistakeIsAUsageError(String tool, String arguments, String named) {
+        InProcess.Run run = InProcess.script(tool).args(arguments.split(" ")).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).contains(named);
+    }
+}

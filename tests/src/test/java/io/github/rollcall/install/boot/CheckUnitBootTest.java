@@ -1,0 +1,160 @@
+package io.github.rollcall.install.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.CheckReport;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Runs {@code --check-unit} for every example unit in one guest. */
+@Tag(Tier.LONG)
+class CheckUnitBootTest extends BootScene {
+    private static final Map<String, String> TOOLS = Map.of(
+            "elb-presence",
+            "ElbPresence",
+            "lbmanager",
+            "LbManager",
+            "etcd-presence",
+            "EtcdPresence",
+            "etcd-aws-cluster",
+            "EtcdAwsCluster",
+            "clustercron",
+            "ClusterCron");
+    private static final String SERVICES =
+            "systemctl show -p MainPID,NRestarts,ActiveState etcd-in-group elb-presence@app app;"
+                    + " stat -c '%n %i %u %g' /run/etcd/cluster /run/elb-presence-app /var/lib/private/elb-presence-app /var/lib/etcd";
+
+    private final SoftAssertions softly = new SoftAssertions();
+    private final Set<String> unchecked = new HashSet<>();
+    private Guest guest;
+
+    @Test
+    void everyUnitIsCheckedWithItsOwnSettingsAndKeepsRunning() throws Exception {
+        vpc.expose(closedAfterwards(EtcdServer.start()).url(), 2379);
+        String id = instanceInGroup();
+        String balancer = moto.classic();
+        String bucket = Moto.name("units");
+        moto.client(S3Client.builder()).createBucket(r -> r.bucket(bucket));
+        String etcd = "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379\n";
+        guest = guest(id, moto.privateIp(id)).env("AWS_METADATA_SERVICE_TIMEOUT", "20");
+        install();
+        guest.write("/etc/systemd/system/app.service", "[Service]\nExecStart=sleep infinity\n")
+                .write(
+                        "/etc/default/elb-presence-app",
+                        "ELB_NAME=" + balancer + "\nOPTIONS=--termination-hook leave --aws-timeout 20s\n")
+                .write(
+                        "/etc/default/server-with-presence",
+                        "ELB_NAME=" + balancer + "\nSERVER=/root/server --port 80\n")
+                .write("/root/server", "#!/bin/sh\n")
+                .write("/etc/default/lbmanager", etcd)
+                .write(
+                        "/etc/systemd/system/lbmanager.service.d/path.conf",
+                        "[Service]\nExecStart=\nExecStart=/usr/local/bin/lbmanager --config-path /%p-2\n")
+                .write(
+                        "/etc/default/lbmanager-announce-app",
+                        etcd + "KEY=elb/" + Moto.REGION + "/" + balancer + "/multiple\n")
+                .write("/etc/default/etcd-presence", etcd + "PRESENCE=--all --root /shop\nLEAVE_ON=rebalance\n")
+                .write(
+                        "/etc/default/etcd-in-group",
+                        "ROLLCALL_BACKUP_URL=s3://" + bucket
+                                + "/etcd\nROLLCALL_WATCH_OPTIONS=--termination-hook leave\n")
+                .write(
+                        "/etc/default/clustercron-report",
+                        "CLUSTERCRON_STORE=s3://" + bucket + "/jobs\nCLUSTERCRON_OPTIONS=--slot 1h --aws-timeout 20s\n"
+                                + "CLUSTERCRON_FLEET=asg self\nCLUSTERCRON_COMMAND=/usr/bin/touch /run/report\n")
+                .boot();
+        guest.sh(
+                "chmod 755 /usr/local/bin/* /root/server; chmod 600 /etc/default/*; useradd --system etcd; groupadd docker");
+
+        // Before the first start, the runtime folder does not exist.
+        expect("etcd-aws-cluster", "etcd-in-group", "output file", "ok", "/run/etcd/cluster");
+        softly.assertThat(guest.sh("ls -A /var/lib/etcd /run/etcd")).doesNotContain("member", "cluster");
+
+        guest.sh("systemctl --no-block start etcd-in-group elb-presence@app");
+        guest.awaitActive("etcd-in-group");
+        guest.awaitActive("elb-presence@app");
+        String before = guest.sh(SERVICES);
+
+        expect("elb-presence", "elb-presence@app", "hook/leave", "ok", "exists");
+        expect("elb-presence", "server-with-presence", "command", "failed", "/root/server");
+        expect("lbmanager", "lbmanager", "keys", "warning", "/lbmanager-2");
+        expect("lbmanager", "lbmanager-announce@app", "key", "ok", balancer + "/multiple/" + id);
+        expect("etcd-presence", "etcd-presence", "notice rebalance", "ok", "can be read");
+        expect("etcd-aws-cluster", "etcd-in-group", "next start", "ok", "restart");
+        expect("etcd-aws-cluster", "etcd-watch", "temporary folder", "ok", "writable for etcd");
+        expect("etcd-aws-cluster", "etcd-leave", "etcd root role", "ok", "authorized");
+        expect("clustercron", "clustercron@report.timer", "command", "ok", "/usr/bin/touch");
+        expect("clustercron", "clustercron@other", "unit", "failed", "/etc/default/clustercron-other");
+        softly.assertThat(unchecked).isEmpty();
+        softly.assertThat(guest.run("lbmanager --check-unit app").exit()).isEqualTo(78);
+
+        String shown = guest.run("script -qec 'stty cols 60; elb-presence --check-unit server-with-presence' /dev/null")
+                .out();
+        softly.assertThat(shown).contains("\033[1;31mFAILED", "Problems:");
+        softly.assertThat(shown.replaceAll("\033\\[[\\d;]+m", "").lines().toList())
+                .allMatch(line -> line.length() <= 60);
+
+        softly.assertThat(guest.sh(SERVICES)).isEqualTo(before);
+        softly.assertThat(guest.sh("ls /run; systemctl list-units --all --no-legend 'rollcall-*'"))
+                .doesNotContain("report", "rollcall-check");
+        softly.assertThat(moto.members(balancer)).containsExactly(id);
+        softly.assertAll();
+    }
+
+    private void expect(String tool, String unit, String check, String result, String detail) {
+        unchecked.remove(unit.replaceFirst("@.*", "@") + ".service");
+        softly.check(() -> {
+            Run run = guest.run(tool + " --check-unit " + unit + " --json");
+            CheckReport.Row row = CheckReport.of(run).row(check);
+            assertThat(row.result() + ": " + row.detail())
+                    .as("%s", run)
+                    .startsWith(result)
+                    .contains(detail);
+        });
+    }
+
+    /** Installs the example units, and commands that start the tools from this build. */
+    private void install() throws IOException {
+        Path jars = Files.createDirectory(folder.resolve("jars"));
+        for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
+            Path own = Files.createDirectory(jars.resolve(tool.getKey()));
+            for (Path jar : ToolRunner.classPath(tool.getValue())) {
+                Files.copy(jar, own.resolve(Integer.toHexString(jar.hashCode()) + ".jar"));
+            }
+            guest.write(
+                    "/usr/local/bin/" + tool.getKey(),
+                    "#!/bin/sh\nexec /opt/jdk/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '/opt/jars/"
+                            + tool.getKey() + "/*' " + tool.getValue() + " \"$@\"\n");
+        }
+        assertThat(ToolRunner.command("chmod", "-R", "a+rX", jars.toString())
+                        .run()
+                        .exit())
+                .isZero();
+        guest.bind(jars, "/opt/jars")
+                .bind(ToolRunner.NEWEST_JDK, "/opt/jdk")
+                .bind(Servers.unpacked("etcd-server"), "/opt/etcd")
+                .link("/usr/bin/etcd", "/opt/etcd/usr/bin/etcd");
+        try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".service")).toList()) {
+                guest.write("/etc/systemd/system/" + file.getFileName(), Files.readString(file));
+                unchecked.add(file.getFileName().toString());
+            }
+        }
+    }
+}
