@@ -11,6 +11,7 @@ import io.github.rollcall.clustercron.internal.check.JobCommandCheck;
 import io.github.rollcall.clustercron.internal.check.MemberChecks;
 import io.github.rollcall.clustercron.internal.check.TimeZoneCheck;
 import io.github.rollcall.clustercron.internal.etcd.EtcdStoreChecks;
+import io.github.rollcall.clustercron.internal.history.Expectation;
 import io.github.rollcall.clustercron.internal.s3.S3StoreChecks;
 import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.clustercron.internal.slot.SlotLength;
@@ -19,6 +20,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.internal.check.MetadataChecks;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.check.EtcdChecks;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
@@ -61,8 +63,8 @@ public final class CronCheck {
         Optional<Finding> ping = ping();
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
-            Fact<AwsClients> aws = AwsChecks.account(list, clients);
-            MemberChecks.add(list, aws, self, cron.fleet(), cron.spread);
+            Fact<AwsClients> aws = AwsChecks.accountFor(list, clients, self);
+            MemberChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
             if (cron.usesStore()) {
                 storage.s3()
@@ -70,7 +72,9 @@ public final class CronCheck {
                                 location -> S3StoreChecks.add(list, aws, location, job.name()),
                                 () -> EtcdStoreChecks.add(list, EtcdChecks.cluster(list, etcd), job.plan(slot)));
             }
-            job.slotLength().ifPresent(length -> addSlot(list, length));
+            job.slotLength()
+                    .ifPresent(length ->
+                            addSlot(list, length, job.plan(slot).recording().expectation()));
             if (usesCache) {
                 list.add(
                         "clustercron.ini",
@@ -81,10 +85,18 @@ public final class CronCheck {
         });
     }
 
-    private void addSlot(Checklist list, SlotLength length) {
+    private void addSlot(Checklist list, SlotLength length, Expectation expectation) {
         list.add("time zone", () -> TimeZoneCheck.of(length, job.zone(), cron.variables()));
         if (length.isAboutAMonth()) {
             list.report("slot", Finding.warning(SlotLength.MONTH_PROBLEM, SlotLength.MONTH_REMEDY));
+        }
+        if (expectation instanceof Expectation.Every every && every.interval().compareTo(length.longest()) < 0) {
+            list.report(
+                    "--expect-every",
+                    Finding.warning(
+                            "the job runs at most once in " + length + ", so it is reported as overdue "
+                                    + Durations.format(every.interval()) + " after each run",
+                            "set --expect-every to more than --slot plus the job's duration"));
         }
     }
 

@@ -6,6 +6,7 @@ import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.containers.internal.check.BalancerChecks;
 import io.github.rollcall.containers.internal.check.ContainerChecks;
 import io.github.rollcall.containers.internal.check.HostAddressCheck;
@@ -91,7 +92,8 @@ public final class EtcdPresenceCheck {
             Fact<Host> host = list.find(
                     "host address",
                     prerequisite,
-                    known -> HostLookup.find(discovery, given, identity::instance),
+                    known -> Remedies.orElse(
+                            "set --host-ip", () -> HostLookup.find(discovery, given, identity::instance)),
                     found -> HostAddressCheck.describe(found, discovery.isForOtherHosts()));
             Fact<List<Publication>> publications = checkDocker(list, host);
             checkEtcd(list, host, publications);
@@ -111,11 +113,13 @@ public final class EtcdPresenceCheck {
     private Fact<List<Publication>> checkDocker(Checklist list, Fact<Host> host) {
         Fact<Listed> listed = list.find(
                 "Docker",
-                this::list,
+                () -> Remedies.orElse("start Docker, or correct --docker-host or DOCKER_HOST", this::list),
                 found -> Finding.ok(found.docker().uri() + " responds; selected containers: "
                         + found.containers().size()));
         list.add("Docker events", listed, found -> {
-            found.docker().events(options.interval).close();
+            Remedies.orElse("allow /events in the proxy in front of Docker, if there is one", () -> found.docker()
+                            .events(options.interval))
+                    .close();
             return Finding.ok("the stream of events can be opened");
         });
         Fact<String> wildcard = options.hostIp() != null
@@ -213,7 +217,7 @@ public final class EtcdPresenceCheck {
 
     private void checkAws(
             Checklist list, AwsClients clients, Fact<InstanceIdentity> instance, Fact<List<Publication>> publications) {
-        Fact<AwsClients> account = AwsChecks.account(list, clients);
+        Fact<AwsClients> account = AwsChecks.accountFor(list, clients, instance);
         HookChecks.add(list, account, instance, drain.hooks());
         if (discovery.announcePath().isPresent()) {
             BalancerChecks.add(

@@ -79,7 +79,7 @@ public final class ElbPresenceCheck {
             boolean needsRegion =
                     !names.isEmpty() || hooks.isEnabled() || groups.stream().anyMatch(group -> group.region() == null);
             Fact<AwsClients> account = needsRegion || groups.isEmpty()
-                    ? AwsChecks.account(list, aws)
+                    ? AwsChecks.accountFor(list, aws, instance)
                     : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()));
             TargetChecks targets = new TargetChecks(list, account);
             names.stream()
@@ -99,7 +99,7 @@ public final class ElbPresenceCheck {
     public int everywhere(CheckOptions options) {
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> instance = MetadataChecks.instance(list, identity);
-            Fact<AwsClients> account = AwsChecks.account(list, aws);
+            Fact<AwsClients> account = AwsChecks.accountFor(list, aws, instance);
             Fact<Set<String>> found = list.find(
                     "search",
                     instance.after(new TargetChecks(list, account).listing()),

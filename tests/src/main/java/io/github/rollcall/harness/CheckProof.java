@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Proves that {@code --check} tests a policy. With the whole policy the check must pass. Without any one action it must exit with
- * 77 and name the action; an action that only {@code Optional} statements list must be named, but need not fail. No run may change
+ * 77 and name the action; an action that only {@code Optional} statements list, or an EC2 prerequisite, must be named, but need not fail. No run may change
  * the state.
  */
 public final class CheckProof {
@@ -64,7 +64,9 @@ public final class CheckProof {
     }
 
     private boolean reports(CheckReport report, String action) {
-        boolean isOptional = policy.isOptional(action);
+        boolean isPrerequisite = report.exit() == 0
+                && report.with("warning").stream().anyMatch(row -> row.check().equals("EC2 prerequisites"));
+        boolean isOptional = isPrerequisite || policy.isOptional(action);
         return (isOptional || report.exit() == 77)
                 && report.checks().stream()
                         .filter(row -> isOptional

@@ -1,5 +1,6 @@
 package io.github.rollcall.harness;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -74,6 +75,32 @@ public final class IamPolicy {
                         s.resources(),
                         s.conditions()))
                 .toList());
+    }
+
+    /** Limits the statements with an action to requests in which every value of a condition key matches a pattern. */
+    public IamPolicy onlyIf(String action, String key, String... patterns) {
+        JsonObject values = new JsonObject();
+        values.add(key, new Gson().toJsonTree(patterns));
+        return new IamPolicy(statements.stream()
+                .map(s -> {
+                    JsonObject conditions = s.conditions().deepCopy();
+                    if (s.actions().contains(action)) {
+                        conditions.add(
+                                key.endsWith("Names") ? "ForAllValues:StringLike" : "ForAllValues:StringEquals",
+                                values);
+                    }
+                    return new Statement(s.sid(), s.actions(), s.resources(), conditions);
+                })
+                .toList());
+    }
+
+    /** Removes all actions of a service, such as {@code ec2}. */
+    public IamPolicy withoutService(String service) {
+        IamPolicy rest = this;
+        for (String action : actions()) {
+            rest = action.startsWith(service + ":") ? rest.without(action) : rest;
+        }
+        return rest;
     }
 
     /** Returns each action once. */

@@ -72,17 +72,23 @@ public record IamRequest(
         } else {
             operation = parts.length > 3 ? "GetHostedZone" : "ListHostedZones";
         }
-        List<String> types = Pattern.compile("<Type>(\\w+)</Type>")
-                .matcher(body)
-                .results()
-                .map(type -> type.group(1))
-                .toList();
         return new IamRequest(
                 "route53:" + operation,
                 parts.length > 3 ? "arn:aws:route53:::" + parts[2] + "/" + parts[3] : "*",
-                Map.of("route53:ChangeResourceRecordSetsRecordTypes", types),
+                Map.of(
+                        "route53:ChangeResourceRecordSetsRecordTypes", elements("Type", body),
+                        "route53:ChangeResourceRecordSetsActions", elements("Action", body),
+                        "route53:ChangeResourceRecordSetsNormalizedRecordNames", elements("Name", body)),
                 query,
                 body);
+    }
+
+    private static List<String> elements(String name, String xml) {
+        return Pattern.compile("<" + name + ">([^<]+)</" + name + ">")
+                .matcher(xml)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     /** The path starts with the bucket, because the endpoint is an IP address. */

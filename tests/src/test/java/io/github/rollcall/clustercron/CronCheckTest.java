@@ -9,6 +9,7 @@ import io.github.rollcall.harness.IamPolicy;
 import io.github.rollcall.harness.IamProxy;
 import io.github.rollcall.harness.IamRequest;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.S3Proxy;
 import java.nio.file.Path;
@@ -87,6 +88,24 @@ class CronCheckTest {
     }
 
     @Test
+    void anotherRegionThanTheInstancesIsAWarning() {
+        try (MetadataServer metadata = MetadataServer.of(group.master(), "10.0.0.5")) {
+            InProcess check = InProcess.script("ClusterCron")
+                    .aws(iam.url())
+                    .on(metadata)
+                    .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
+                    .env("AWS_REGION", "eu-west-1");
+
+            CheckReport.Row row = CheckReport.of(check.args("--check", "--json", "--aws-timeout=30s", "asg", "self")
+                            .run())
+                    .row("AWS region");
+
+            assertThat(row.result()).isEqualTo("warning");
+            assertThat(row.remedy()).isEqualTo("change AWS_REGION to us-east-1");
+        }
+    }
+
+    @Test
     void aStoreThatIgnoresConditionsFails() {
         s3.on("PUT .*", Collections.nCopies(10, S3Proxy.Fault.IGNORE_CONDITION).toArray(S3Proxy.Fault[]::new));
 
@@ -100,8 +119,8 @@ class CronCheckTest {
     void everyProblemIsReportedInOneRun() {
         CheckReport report = CheckReport.of(check(
                         "i-0123",
-                        "--store s3://no-such-bucket --slot 30d --ping http://127.0.0.1:9/a asg " + group.name()
-                                + " no-such-command")
+                        "--store s3://no-such-bucket --slot 30d --expect-every 2h --ping http://127.0.0.1:9/a asg "
+                                + group.name() + " no-such-command")
                 .env("TZ", "CET-1")
                 .run());
 
@@ -109,7 +128,9 @@ class CronCheckTest {
         assertThat(report.with("failed"))
                 .extracting(CheckReport.Row::check)
                 .contains("membership", "command", "S3 list");
-        assertThat(report.with("warning")).extracting(CheckReport.Row::check).contains("time zone", "slot");
+        assertThat(report.with("warning"))
+                .extracting(CheckReport.Row::check)
+                .contains("time zone", "slot", "--expect-every");
         assertThat(report.with("not checked"))
                 .extracting(CheckReport.Row::check)
                 .contains("ping", "S3 conditional writes");

@@ -121,7 +121,7 @@ class ElbPresenceCheckTest {
                 .args("--leave-on", "spot", "--launch-hook", "ready", "--", "touch", touched.toString())
                 .run());
 
-        assertThat(report.checks()).hasSizeGreaterThan(30).allMatch(row -> row.result()
+        assertThat(report.checks()).hasSizeGreaterThan(24).allMatch(row -> row.result()
                 .equals("ok"));
         assertThat(touched).doesNotExist();
     }
@@ -188,6 +188,20 @@ class ElbPresenceCheckTest {
                         "allow elasticloadbalancing:DeregisterTargets on " + api.arn() + " in the IAM policy",
                         "allow elasticloadbalancing:RegisterTargets on " + api.arn() + " in the IAM policy");
         assertThat(check("--target-group", "api", "--status").run().exit()).isZero();
+    }
+
+    @Test
+    void missingEc2ActionsAreOneWarning() {
+        iam.enforce(IamPolicy.of("elb-presence").withoutService("ec2"));
+
+        CheckReport report = CheckReport.of(check("--elb", "web", "--target-group", "api", "--register-only")
+                .run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.with("warning"))
+                .singleElement()
+                .asString()
+                .contains("ec2:DescribeVpcs", "ec2:DescribeAccountAttributes");
     }
 
     @Test

@@ -199,12 +199,32 @@ class ManagerCheckTest {
                         .run());
 
         assertThat(report.with("failed")).extracting(CheckReport.Row::check).containsExactly(API + " drain");
-        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("lbmanager");
+        assertThat(report.with("warning"))
+                .extracting(CheckReport.Row::check)
+                .containsExactly("lbmanager", API + " other members");
         assertThat(report.with("not checked"))
                 .extracting(CheckReport.Row::check)
                 .containsExactly(API + " register");
         assertThat(report.row("hook/drain complete").result()).isEqualTo("ok");
         assertThat(state()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', multiple, warning, 'i-1:8080 i-2:8080 (in service)'",
+        "multiple/i-1 multiple/i-2, multiple, ok, no deregistration",
+        "multiple/i-1 multiple/i-2, single, warning, class multiple",
+        "single/i-1, single, warning, 'deregister i-1:8080 (in service),'",
+        "multiple/i-1, multiple, ok, 'without a key: i-2:8080'"
+    })
+    void announceNamesTheMembersThatItsKeyRemoves(String keys, String memberClass, String result, String detail) {
+        Stream.of(keys.split(" ")).filter(key -> !key.isEmpty()).forEach(key -> put(API + "/" + key));
+
+        CheckReport.Row row =
+                CheckReport.of(check("announce", API + "/" + memberClass).run()).row(API + " other members");
+
+        assertThat(row.result()).isEqualTo(result);
+        assertThat(row.detail()).contains(detail);
     }
 
     @Test
@@ -218,6 +238,7 @@ class ManagerCheckTest {
 
         assertThat(report.exit()).isZero();
         assertThat(report.row("alb/us-east-1/aip").result()).isEqualTo("not checked");
+        assertThat(report.row("alb/us-east-1/aip other members").result()).isEqualTo("not checked");
         assertThat(mistyped.args("--wait").run().exit()).isEqualTo(77);
     }
 

@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.observe.AddressRecords;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
@@ -17,7 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.route53.model.Change;
-import software.amazon.awssdk.services.route53.model.ChangeAction;
 import software.amazon.awssdk.services.route53.model.RRType;
 import software.amazon.awssdk.services.route53.model.ResourceRecord;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
@@ -84,12 +84,12 @@ final class NameRecords {
             if (edit instanceof Edit.Addresses addresses) {
                 Set<String> after = edited(before, type, addresses);
                 if (after.isEmpty() && old != null) {
-                    changes.add(change(ChangeAction.DELETE, old));
+                    changes.add(AddressRecords.delete(old));
                 } else if (!after.equals(before)) {
-                    changes.add(upsert(type, after, ttl));
+                    changes.add(AddressRecords.upsert(domain, type, after, ttl));
                 }
             } else if (old != null && !Objects.equals(old.ttl(), ttl.toSeconds())) {
-                changes.add(upsert(type, before, ttl));
+                changes.add(AddressRecords.upsert(domain, type, before, ttl));
             }
         }
         return changes;
@@ -99,28 +99,10 @@ final class NameRecords {
         Set<String> after = new LinkedHashSet<>(before);
         edit.add().stream()
                 .map(Member::id)
-                .filter(address -> (type == RRType.AAAA) == address.contains(":"))
+                .filter(address -> AddressRecords.typeOf(address) == type)
                 .forEach(after::add);
         edit.remove().stream().map(Member::id).forEach(after::remove);
         return after;
-    }
-
-    private Change upsert(RRType type, Set<String> addresses, Duration ttl) {
-        List<ResourceRecord> records = addresses.stream()
-                .map(value -> ResourceRecord.builder().value(value).build())
-                .toList();
-        return change(
-                ChangeAction.UPSERT,
-                ResourceRecordSet.builder()
-                        .name(domain)
-                        .type(type)
-                        .ttl(ttl.toSeconds())
-                        .resourceRecords(records)
-                        .build());
-    }
-
-    private static Change change(ChangeAction action, ResourceRecordSet set) {
-        return Change.builder().action(action).resourceRecordSet(set).build();
     }
 
     private Optional<RollcallException> problem() {

@@ -6,6 +6,7 @@ import io.github.rollcall.aws.internal.access.ClientDetails;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
@@ -25,11 +26,33 @@ public final class AwsChecks {
 
     /** Adds the rows that every tool with AWS calls has, and returns the clients once they have a region and credentials. */
     public static Fact<AwsClients> account(Checklist list, AwsClients aws) {
-        Fact<String> region = list.find(
+        return accountOf(list, aws, Fact.of(Optional.empty()));
+    }
+
+    /** Adds the same rows for a tool that acts for an instance, and compares the region with that instance's region. */
+    public static Fact<AwsClients> accountFor(Checklist list, AwsClients aws, Fact<InstanceIdentity> instance) {
+        return accountOf(list, aws, instance.optional());
+    }
+
+    private static Fact<AwsClients> accountOf(
+            Checklist list, AwsClients aws, Fact<Optional<InstanceIdentity>> instance) {
+        record Regions(String used, Optional<String> ofInstance) {}
+        Fact<Regions> regions = list.find(
                 "AWS region",
-                aws::region,
-                name -> Finding.ok(name + ", from " + ClientDetails.of(aws).regionOrigin()));
-        return account(list, aws, region);
+                instance,
+                known -> new Regions(
+                        aws.region(), known.map(InstanceIdentity::region).filter(name -> !name.isBlank())),
+                found -> region(found.used(), ClientDetails.of(aws).regionOrigin(), found.ofInstance()));
+        return account(list, aws, regions.map(Regions::used));
+    }
+
+    private static Finding region(String used, String origin, Optional<String> ofInstance) {
+        String detail = used + ", from " + origin;
+        return ofInstance
+                .filter(own -> !own.equals(used))
+                .map(own ->
+                        Finding.warning(detail + ", but this instance is in " + own, "change " + origin + " to " + own))
+                .orElseGet(() -> Finding.ok(detail));
     }
 
     /** Adds the same rows without the region, for a tool that takes its regions from elsewhere, such as keys or ARNs. */
@@ -41,7 +64,7 @@ public final class AwsChecks {
                 region,
                 name -> {
                     var unused = details.credentials(name);
-                    return caller(aws, name);
+                    return caller(list, aws, name);
                 },
                 found -> Finding.ok("obtained from " + details.credentialsOrigin()));
         Fact<Caller> accepted = list.find(IDENTITY, caller, found -> found, Caller::identity);
@@ -52,11 +75,11 @@ public final class AwsChecks {
     private record Caller(Finding identity, Finding clock) {}
 
     /** {@code GetCallerIdentity} needs no permission. */
-    private static Caller caller(AwsClients aws, String region) {
+    private static Caller caller(Checklist list, AwsClients aws, String region) {
         StsClient sts = aws.client(StsClient.builder(), region);
         Instant sent = Instant.now();
         try {
-            GetCallerIdentityResponse response = AwsErrors.translate(sts::getCallerIdentity);
+            GetCallerIdentityResponse response = list.attempt(() -> AwsErrors.translate(sts::getCallerIdentity));
             return new Caller(
                     response.arn() == null
                             ? Finding.notChecked("the response of STS names no identity")

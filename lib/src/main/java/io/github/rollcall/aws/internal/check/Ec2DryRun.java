@@ -2,14 +2,18 @@ package io.github.rollcall.aws.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.access.ClientDetails;
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.http.HttpCall;
 import io.github.rollcall.tool.internal.http.HttpReply;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -19,14 +23,44 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 
 /**
- * Tests a permission of EC2 with the {@code DryRun} parameter. Elastic Load Balancing needs such permissions from its callers. The
+ * Tests a permission of EC2 with the {@code DryRun} parameter. Elastic Load Balancing lists such permissions as prerequisites. The
  * request is signed here, so that a tool that never calls EC2 does not have to download the SDK's largest module.
  */
 @NullMarked
 public final class Ec2DryRun {
     private static final Pattern CODE = Pattern.compile("<Code>([\\w.]{1,100})</Code>");
 
+    private static final Checklist.Summary SUMMARY = new Checklist.Summary("EC2 prerequisites", Ec2DryRun::summarize);
+
     private Ec2DryRun() {}
+
+    /** Adds the test of an action to the one row for all of them. */
+    public static void add(Checklist list, Fact<AwsClients> aws, Optional<String> region, String operation) {
+        String name = "ec2:" + operation + region.map(where -> " in " + where).orElse("");
+        list.addPart(
+                SUMMARY,
+                name,
+                aws,
+                clients -> list.optionally(() -> probe(clients, region.orElseGet(clients::region), operation)));
+    }
+
+    /** AWS's own managed policies register targets without these actions, so a denial is only a warning. */
+    private static Finding summarize(Map<String, Finding> actions) {
+        List<String> denied = actions.entrySet().stream()
+                .filter(action -> action.getValue().result() == Finding.Result.WARNING)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!denied.isEmpty()) {
+            return Finding.warning(
+                    "denied: " + String.join(", ", denied)
+                            + "; AWS lists them as prerequisites, but load balancers usually work without them",
+                    "allow these actions only if a load balancer refuses a request");
+        }
+        return actions.values().stream()
+                .filter(finding -> finding.result() != Finding.Result.OK)
+                .findFirst()
+                .orElseGet(() -> Finding.ok("allowed: " + String.join(", ", actions.keySet())));
+    }
 
     /**
      * Tests one action. If EC2 is unreachable, the result is "not checked", because the tool itself does not call EC2.
@@ -46,9 +80,8 @@ public final class Ec2DryRun {
             return switch (code) {
                 case "DryRunOperation" -> permission.allowed();
                 case "UnauthorizedOperation", "AccessDenied" ->
-                    Finding.failed(permission.denied(
-                            "Elastic Load Balancing requires it from its callers",
-                            new RollcallException(ExitCode.REFUSED, code)));
+                    Finding.warning(
+                            permission.action() + " is denied on *", "allow it if a load balancer refuses a request");
                 default -> Finding.notChecked("the dry run of " + permission.action() + " returned " + code);
             };
         } catch (IOException e) {

@@ -46,7 +46,7 @@ public record Permission(String action, String resource) {
                     .within(THROTTLING_PATIENCE)
                     .get(() -> AwsErrors.translate(request));
         } catch (RollcallException e) {
-            throw isDenial(e) ? denied(e.problem(), e) : e;
+            throw explained(e);
         }
     }
 
@@ -80,24 +80,24 @@ public record Permission(String action, String resource) {
         }
     }
 
+    /** Returns the finding for a request that has failed. */
+    public Finding failure(RollcallException error) {
+        return Finding.failed(explained(error));
+    }
+
+    private RollcallException explained(RollcallException error) {
+        return isDenial(error) ? Denial.explain(this, error) : error;
+    }
+
     /** Returns the finding for a request that AWS has authorized. */
     public Finding allowed() {
         return Finding.ok(action + " is allowed on " + resource);
     }
 
-    RollcallException denied(String response, RollcallException error) {
-        // The cause stays the SDK's error, so that AwsErrors can still classify the failure.
-        return RollcallException.withRemedy(
-                ExitCode.REFUSED,
-                action + " is denied on " + resource + ": " + response,
-                "allow " + action + " on " + resource + " in the IAM policy",
-                error.getCause());
-    }
-
     /** S3 denies a HEAD request with status 403 and no error code. */
     private static boolean isDenial(RollcallException e) {
         return AwsErrors.isDenied(e)
-                || AwsErrors.code(e).equals("UnauthorizedOperation")
+                || AwsErrors.code(e).matches("UnauthorizedOperation|KMS\\.AccessDenied.*")
                 || (e.exit() == ExitCode.REFUSED
                         && AwsErrors.code(e).isEmpty()
                         && e.problem().startsWith("refused by AWS"));

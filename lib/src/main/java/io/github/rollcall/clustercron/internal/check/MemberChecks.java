@@ -5,14 +5,17 @@ import io.github.rollcall.aws.internal.check.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.clustercron.MasterElection;
 import io.github.rollcall.clustercron.internal.election.AutoScalingMembers;
 import io.github.rollcall.clustercron.internal.election.Fleet;
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +33,12 @@ public final class MemberChecks {
      * @param spread the value of {@code --spread}
      */
     public static void add(
-            Checklist list, Fact<AwsClients> aws, Fact<InstanceIdentity> self, Fleet fleet, @Nullable String spread) {
+            Checklist list,
+            Fact<AwsClients> aws,
+            Fact<InstanceIdentity> self,
+            IdentityOptions identity,
+            Fleet fleet,
+            @Nullable String spread) {
         Fact<List<MemberHealth>> members =
                 switch (fleet.kind()) {
                     case asg -> ofGroup(list, aws, self, fleet);
@@ -48,7 +56,10 @@ public final class MemberChecks {
                 "membership",
                 members.and(self, Map::entry),
                 known -> membership(
-                        fleet, known.getValue(), MasterElection.of(known.getKey(), known.getValue(), spread)));
+                        fleet,
+                        known.getValue(),
+                        MasterElection.of(known.getKey(), known.getValue(), spread),
+                        identity));
     }
 
     private static Fact<List<MemberHealth>> ofGroup(
@@ -59,8 +70,10 @@ public final class MemberChecks {
                         fleet.toString(),
                         aws.and(self, Map::entry),
                         known -> Permission.of("autoscaling:DescribeAutoScalingInstances")
-                                .call(() -> AutoScalingMembers.groupOf(
-                                        known.getKey(), known.getValue().id())),
+                                .call(() -> Remedies.orElse(
+                                        "check the region, or name the group instead of self",
+                                        () -> AutoScalingMembers.groupOf(
+                                                known.getKey(), known.getValue().id()))),
                         group -> Finding.ok("this instance is in the group " + group));
         return list.find(
                 fleet + " health",
@@ -74,8 +87,16 @@ public final class MemberChecks {
                         + " of " + all.size()));
     }
 
-    private static Finding membership(Fleet fleet, InstanceIdentity self, MasterElection election) {
+    private static Finding membership(
+            Fleet fleet, InstanceIdentity self, MasterElection election, IdentityOptions identity) {
         if (election.self() == null) {
+            Optional<String> state = stateOutOfService(identity);
+            if (state.isPresent()) {
+                return Finding.notChecked(
+                        self.id() + " is in the state " + Printable.quote(state.get()) + ", so it is not a member of "
+                                + fleet + " now",
+                        "repeat the check when the instance is in service");
+            }
             return Finding.failed(
                     ExitCode.CONFIG,
                     self.id() + " is not a member of " + fleet + ", so it never runs the job",
@@ -87,5 +108,14 @@ public final class MemberChecks {
                     "use --explain to see its state");
         }
         return Finding.ok(election.self() + " is in service; " + election.summary());
+    }
+
+    /** Returns the state of an instance in a warm pool or on standby. Such an instance joins its fleet later. */
+    private static Optional<String> stateOutOfService(IdentityOptions identity) {
+        return identity.isInstanceIdGiven()
+                ? Optional.empty()
+                : identity.metadata()
+                        .readWithRetries("autoscaling/target-lifecycle-state")
+                        .filter(state -> state.startsWith("Warmed:") || state.equals("Standby"));
     }
 }

@@ -3,6 +3,7 @@ package io.github.rollcall.ec2.internal.check;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
@@ -13,13 +14,16 @@ import org.jspecify.annotations.NullMarked;
 public final class MetadataChecks {
     private static final String NAME = "metadata service";
 
+    private static final String REMEDY =
+            "check the instance's metadata options, and AWS_EC2_METADATA_SERVICE_ENDPOINT if it is set";
+
     private MetadataChecks() {}
 
     /** Adds the row "metadata service", and returns the instance for which the tool would act. */
     public static Fact<InstanceIdentity> instance(Checklist list, IdentityOptions identity) {
         return list.find(
                 NAME,
-                identity::instance,
+                () -> Remedies.orElse(REMEDY, identity::instance),
                 instance -> identity.isInstanceIdGiven()
                         ? Finding.notChecked("--instance-id names the instance " + instance.id())
                         : describe(identity.metadata(), instance));
@@ -27,7 +31,8 @@ public final class MetadataChecks {
 
     /** Adds the row "metadata service" for a tool that has no {@code --instance-id}, and returns this instance. */
     public static Fact<InstanceIdentity> instance(Checklist list, InstanceMetadataClient metadata) {
-        return list.find(NAME, metadata::identity, instance -> describe(metadata, instance));
+        return list.find(
+                NAME, () -> Remedies.orElse(REMEDY, metadata::identity), instance -> describe(metadata, instance));
     }
 
     private static Finding describe(InstanceMetadataClient metadata, InstanceIdentity instance) {

@@ -32,6 +32,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -93,13 +94,20 @@ public final class AnnounceCheck {
         LoadBalancerId id = LoadBalancerId.of(key.balancer());
         if (needsAws()) {
             Fact<AwsClients> account = hooks.isEnabled()
-                    ? AwsChecks.account(list, aws)
+                    ? AwsChecks.accountFor(list, aws, instance.orElseThrow())
                     : AwsChecks.account(list, aws, Fact.of(id.region()));
             addBalancer(list, account, id, key, text);
             instance.ifPresent(known -> HookChecks.add(list, account, known, hooks));
         } else {
             list.group(id.toString(), group -> addBalancerIfReadable(group, id, key, text));
         }
+        list.add(id + " other members", etcd.and(text, Map::entry), known -> {
+            try {
+                return list.attempt(() -> KeyEffectCheck.of(known.getKey(), path, known.getValue(), apis.of(id), id));
+            } catch (RollcallException e) {
+                return KeyEffectCheck.unknown("cannot read the members: " + e.problem());
+            }
+        });
         list.report(
                 id + " register",
                 Finding.notChecked(
@@ -119,7 +127,8 @@ public final class AnnounceCheck {
         try {
             return key.complete().get();
         } catch (IllegalArgumentException e) {
-            throw new RollcallException(ExitCode.CONFIG, String.valueOf(e.getMessage()), e);
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG, String.valueOf(e.getMessage()), "name the member in KEY", e);
         }
     }
 
@@ -139,7 +148,8 @@ public final class AnnounceCheck {
     private void addBalancerIfReadable(Checklist list, LoadBalancerId id, Key key, Fact<String> text) {
         try {
             LoadBalancerApi api = apis.of(id);
-            BalancerChecks.read(api, id).known().ifPresent(actual -> HealthCache.read(api, id, actual));
+            var unused = list.attempt(
+                    () -> BalancerChecks.read(api, id).known().map(actual -> HealthCache.read(api, id, actual)));
         } catch (RollcallException e) {
             // A load balancer that was read but must not be changed is reported below.
             boolean isUnusable = e.exit() == ExitCode.CONFIG && e.getCause() == null;

@@ -15,6 +15,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.check.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
 import io.github.rollcall.tool.ExitCode;
@@ -23,7 +24,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -125,7 +128,10 @@ public final class DaemonCheck {
                 Duration pause = i < BURST ? Duration.ZERO : PAUSE;
                 Function<AwsClients, Finding> check = clients -> {
                     Uninterruptibles.sleepUninterruptibly(pause);
-                    return members(id, stored.orElseThrow(), () -> addProbes(list, targets, id, stored.orElseThrow()));
+                    return members(
+                            id,
+                            stored.orElseThrow(),
+                            actual -> addProbes(list, targets, id, stored.orElseThrow(), actual));
                 };
                 previous = list.find(id + " members", account.after(previous), check, finding -> finding)
                         .optional();
@@ -137,17 +143,17 @@ public final class DaemonCheck {
                 .ifPresent(name -> list.add("route53:GetChange", account, clients -> changeStatus(name)));
     }
 
-    private Finding members(LoadBalancerId id, StoredState state, Runnable addProbes) {
+    private Finding members(LoadBalancerId id, StoredState state, Consumer<Set<Member>> addProbes) {
         LoadBalancerApi api = apis.of(id);
         Observation observation;
         try {
             observation = BalancerChecks.read(api, id);
         } catch (RollcallException e) {
-            addProbes.run();
+            addProbes.accept(Set.of());
             throw e;
         }
         if (observation instanceof Observation.Members actual) {
-            addProbes.run();
+            addProbes.accept(actual.members());
             return FirstRunCheck.of(api, id, actual, state, rules);
         }
         return state.keys().hasKeys(id)
@@ -155,9 +161,12 @@ public final class DaemonCheck {
                 : Finding.ok("it was deleted together with its keys, so lbmanager would release it");
     }
 
-    private void addProbes(Checklist list, TargetChecks targets, LoadBalancerId id, StoredState state) {
+    private void addProbes(
+            Checklist list, TargetChecks targets, LoadBalancerId id, StoredState state, Set<Member> actual) {
         if (id.kind() == LoadBalancerId.Kind.ROUTE53) {
-            list.add(id + " change", () -> Route53Checks.change(aws, id));
+            list.add(
+                    id + " change",
+                    () -> Route53Checks.change(aws, id, state.keys().members(id).members(), actual, rules.policy()));
             return;
         }
         TargetCheck target = BalancerChecks.target(

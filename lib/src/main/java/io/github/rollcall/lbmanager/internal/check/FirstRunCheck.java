@@ -55,8 +55,7 @@ final class FirstRunCheck {
                 + plan.register().size());
     }
 
-    private static String withHealth(
-            Set<Member> members, LoadBalancerApi api, LoadBalancerId id, Observation.Members actual) {
+    static String withHealth(Set<Member> members, LoadBalancerApi api, LoadBalancerId id, Observation.Members actual) {
         Map<Member, MemberHealth> health;
         try {
             health = HealthCache.read(api, id, actual);

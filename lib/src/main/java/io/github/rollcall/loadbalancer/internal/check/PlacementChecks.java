@@ -39,6 +39,13 @@ final class PlacementChecks {
     }
 
     static Finding zone(ProbedTarget target, InstanceMetadataClient metadata) {
+        Optional<String> region = metadata.readWithRetries("placement/region");
+        if (!target.hasAddresses() && region.isPresent() && !region.get().equals(target.region())) {
+            return Finding.failed(
+                    ExitCode.CONFIG,
+                    "it is in " + target.region() + ", and this instance is in " + region.get(),
+                    "use a load balancer or target group in " + region.get());
+        }
         Set<String> enabled = target.zones();
         Optional<String> own = metadata.readWithRetries("placement/availability-zone");
         if (own.isEmpty() || enabled.isEmpty()) {

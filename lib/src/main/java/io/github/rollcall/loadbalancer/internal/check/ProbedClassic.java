@@ -46,6 +46,11 @@ final class ProbedClassic implements ProbedTarget {
     }
 
     @Override
+    public String region() {
+        return region;
+    }
+
+    @Override
     public LoadBalancer client() {
         return new ClassicLoadBalancer(sdk, name);
     }

@@ -19,7 +19,8 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
 
 /** A target group. Thread-safe. */
 @NullMarked
-record ProbedGroup(ElasticLoadBalancingV2Client sdk, TargetGroup group, LoadBalancer client) implements ProbedTarget {
+record ProbedGroup(ElasticLoadBalancingV2Client sdk, String region, TargetGroup group, LoadBalancer client)
+        implements ProbedTarget {
     static ProbedTarget find(AwsClients aws, String region, TargetGroupClient.Ref ref) {
         ElasticLoadBalancingV2Client sdk = aws.client(ElasticLoadBalancingV2Client.builder(), region);
         TargetGroup group = Permission.of(SERVICE + "DescribeTargetGroups")
@@ -38,7 +39,7 @@ record ProbedGroup(ElasticLoadBalancingV2Client sdk, TargetGroup group, LoadBala
                         "not found: no target group " + ref.nameOrArn(),
                         "check the name and the region",
                         null));
-        return new ProbedGroup(sdk, group, TargetGroupClient.of(sdk, group, ref.port()));
+        return new ProbedGroup(sdk, region, group, TargetGroupClient.of(sdk, group, ref.port()));
     }
 
     @Override

@@ -16,6 +16,9 @@ interface ProbedTarget {
     /** Describes what was found, for the report. */
     String summary();
 
+    /** Returns the region in which it was found. */
+    String region();
+
     /** Returns the client that the tools use. */
     LoadBalancer client();
 

@@ -8,7 +8,6 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,7 +43,7 @@ public final class TargetCheck {
 
     /** Returns the client, for the tool's own checks. */
     public Fact<LoadBalancer> client() {
-        return target.and(Fact.of(true), (found, unused) -> found.client());
+        return target.map(ProbedTarget::client);
     }
 
     /** Reads the health of all members, and returns it. */
@@ -144,12 +143,6 @@ public final class TargetCheck {
 
     /** The tool works without the requests of such a check, so their failure does not fail the check. */
     private void addOptional(String aspect, Function<ProbedTarget, Finding> check) {
-        list.add(label + " " + aspect, target, found -> {
-            try {
-                return check.apply(found);
-            } catch (RollcallException e) {
-                return Finding.failed(e).orNotChecked();
-            }
-        });
+        list.addOptional(label + " " + aspect, target, check);
     }
 }

@@ -10,14 +10,12 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.check.TargetCheck.Ec2Needs;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 
-/** Starts the checks of load balancers and target groups. Use one instance for all of them, so that each EC2 action has one row. */
+/** Starts the checks of load balancers and target groups.  */
 @NullMarked
 public final class TargetChecks {
     private static final Ec2Needs CLASSIC = new Ec2Needs(
@@ -35,7 +33,6 @@ public final class TargetChecks {
 
     private final Checklist list;
     private final Fact<AwsClients> aws;
-    private final Set<String> ec2Rows = ConcurrentHashMap.newKeySet();
 
     /** Creates an instance that adds its rows to this list. */
     public TargetChecks(Checklist list, Fact<AwsClients> aws) {
@@ -101,12 +98,6 @@ public final class TargetChecks {
     }
 
     private void requireEc2(Optional<String> region, List<String> operations) {
-        for (String operation : operations) {
-            String name =
-                    "ec2:" + operation + region.map(where -> " in " + where).orElse("");
-            if (ec2Rows.add(name)) {
-                list.add(name, aws, clients -> Ec2DryRun.probe(clients, region.orElseGet(clients::region), operation));
-            }
-        }
+        operations.forEach(operation -> Ec2DryRun.add(list, aws, region, operation));
     }
 }

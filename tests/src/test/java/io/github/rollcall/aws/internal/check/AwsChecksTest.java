@@ -8,7 +8,9 @@ import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.check.internal.Report;
 import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.ec2.internal.check.MetadataChecks;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.IamPolicy;
@@ -19,8 +21,11 @@ import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.tool.Tool;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
+import software.amazon.awssdk.services.sts.StsClient;
 
 class AwsChecksTest {
     private static final String ACTION = "elasticloadbalancing:DescribeInstanceHealth";
@@ -87,6 +93,49 @@ class AwsChecksTest {
         assertThat(report.row("AWS identity").detail()).isEqualTo(IamProxy.CALLER);
         assertThat(check("--instance-id", "i-2").row("metadata service").result())
                 .isEqualTo("not checked");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "kms:GenerateDataKey on resource: arn:aws:kms:us-east-1:1:key/k because no identity-based policy allows it | allow kms:GenerateDataKey on arn:aws:kms:us-east-1:1:key/k in the IAM policy",
+                "kms:Decrypt on resource: arn:aws:kms:us-east-1:1:key/k because no resource-based policy allows it | allow kms:Decrypt on arn:aws:kms:us-east-1:1:key/k in the key policy",
+                "s3:PutObject on resource: \"arn:aws:s3:::b/k\" with an explicit deny in a resource-based policy | Deny statement for s3:PutObject on arn:aws:s3:::b/k in the bucket policy",
+                "x with an explicit deny in a service control policy | in the service control policy, or meet",
+                "x because no VPC endpoint policy allows it | in the VPC endpoint policy",
+                "x because no permissions boundary allows it | in the permissions boundary"
+            })
+    void theRemedyFollowsWhatAwsSays(String reason, String remedy) {
+        iam.answer(
+                ACTION,
+                request -> Response.error(
+                        403, "AccessDenied", "User: " + "u".repeat(500) + " is not authorized to perform: " + reason));
+
+        assertThat(check().row("probe").remedy()).contains(remedy);
+    }
+
+    @Test
+    void anStsThatNeverRespondsIsNotChecked() {
+        Semaphore never = new Semaphore(0);
+        iam.answer("sts:GetCallerIdentity", request -> {
+            never.acquireUninterruptibly();
+            return null;
+        });
+        AwsClients aws = new AwsClients(
+                new AwsClients.Settings("us-east-1", iam.url(), Duration.ofSeconds(10), 2),
+                new InstanceMetadataClient(Map.of(
+                        "AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString())),
+                Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test"));
+        var unused = aws.client(StsClient.builder());
+
+        Report report = Checklist.report(
+                Duration.ofSeconds(6),
+                list -> list.add("next", AwsChecks.account(list, aws), any -> Finding.ok("ran")));
+        never.release(10);
+
+        assertThat(report.exit()).as(report::table).isZero();
+        assertThat(report.table()).containsPattern("AWS identity +not checked").containsPattern("next +ok");
     }
 
     @Test
