@@ -13,6 +13,7 @@ import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.util.Optional;
@@ -47,8 +48,9 @@ public final class GroupChecks implements AutoCloseable {
         prober = service.options().prober(service.etcd());
         observer = service.observer(prober, mode == Mode.START ? Purpose.START : Purpose.OWN_MEMBER);
         try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, service.etcd(), store, service.shutdown())) {
-            view = joiner.inspect();
-            decision = joiner.decide(view);
+            ClusterView observed = joiner.inspect();
+            decision = joiner.decide(observed);
+            view = lacksQuorum(observed) ? withStateOfMembers(observed) : observed;
         } catch (RuntimeException e) {
             prober.close();
             throw e;
@@ -111,6 +113,24 @@ public final class GroupChecks implements AutoCloseable {
                         list.report("peer port of " + probe.who(), unlessStopped(probe, PortFindings.peer(probe))));
     }
 
+    /**
+     * Returns the finding for a start that would proceed although the cluster has no quorum, if this is such a start. It is
+     * normal while several members restart.
+     */
+    public Optional<Finding> startWithoutQuorum() {
+        EtcdMembership cluster = view.knownMembers();
+        if (cluster == null || !lacksQuorum(view) || decision instanceof Decision.Halt) {
+            return Optional.empty();
+        }
+        long remaining = cluster.members().stream()
+                .filter(member -> !member.learner() && !view.isGone(member))
+                .count();
+        return remaining < ClusterView.quorum(ClusterView.voters(cluster))
+                ? Optional.empty()
+                : Optional.of(Finding.warning(
+                        "the cluster has no quorum now: " + view.findings(), JoinRules.LOST_QUORUM_ADVICE));
+    }
+
     /** Returns true if a member of a cluster that has ever had a quorum responds. */
     public boolean hasCluster() {
         return view.knownMembers() != null;
@@ -123,7 +143,7 @@ public final class GroupChecks implements AutoCloseable {
      */
     public URI servingMember() {
         if (MemberRules.client(view) instanceof Decision.Halt halt) {
-            throw halt.failure();
+            throw withRemedy(halt);
         }
         return URI.create(view.mostUpToDateMember().clientUrl());
     }
@@ -143,7 +163,9 @@ public final class GroupChecks implements AutoCloseable {
                 : Finding.failed(
                         ExitCode.UNAVAILABLE,
                         "this instance's member is not serving: " + view.findings(),
-                        "check etcd on this instance, and the ports and certificates on this command line");
+                        lacksQuorum(view)
+                                ? JoinRules.LOST_QUORUM_ADVICE
+                                : "check etcd on this instance, and the ports and certificates on this command line");
     }
 
     /** Reports what a run would do now. A start that has to wait for other instances is normal. */
@@ -152,7 +174,7 @@ public final class GroupChecks implements AutoCloseable {
             return Finding.warning("a start would wait: " + boot.reason(), boot.advice());
         }
         if (decision instanceof Decision.Halt halt) {
-            return Finding.failed(halt.failure());
+            return Finding.failed(withRemedy(halt));
         }
         return Finding.ok(decision.verdict() + ": " + decision.reason());
     }
@@ -183,11 +205,69 @@ public final class GroupChecks implements AutoCloseable {
         return view.probes().stream().filter(probe -> !probe.who().equals(view.id()));
     }
 
-    /** The ports of an instance that is starting, stopped or terminated say nothing about the security group. */
+    private static boolean lacksQuorum(ClusterView view) {
+        return view.knownMembers() != null
+                && view.mostUpToDateMember() == null
+                && view.clusterIds().size() <= 1;
+    }
+
+    /** A member that has its data does not look up the other members in EC2. The remedy depends on which of them are gone. */
+    private ClusterView withStateOfMembers(ClusterView observed) {
+        try {
+            ScalingGroup group = service.groups()
+                    .withMembersElsewhere(
+                            observed.group(), observed.knownMembers().members(), observed.urls());
+            return new ClusterView(
+                    observed.id(),
+                    observed.address(),
+                    observed.data(),
+                    group,
+                    observed.options(),
+                    observed.probes(),
+                    observed.origin());
+        } catch (RollcallException e) {
+            Log.of("check").trace(e);
+            return observed;
+        }
+    }
+
+    private RollcallException withRemedy(Decision.Halt halt) {
+        RollcallException failure = halt.failure();
+        if (!lacksQuorum(view) || !(halt instanceof Decision.Wait)) {
+            return failure;
+        }
+        String problem = failure.problem().replace(". " + JoinRules.LOST_QUORUM_ADVICE, "");
+        return RollcallException.withRemedy(failure.exit(), problem, JoinRules.LOST_QUORUM_ADVICE, failure);
+    }
+
+    /** The ports of an instance that cannot run etcd now say nothing about the security group. */
     private Finding unlessStopped(ProbeResult probe, Finding finding) {
         GroupInstance instance = view.group().byId(probe.who());
-        return instance == null || "running".equals(instance.state())
-                ? finding
-                : finding.orWarning("the instance is " + instance.words());
+        if (finding.result() == Finding.Result.OK) {
+            return finding;
+        }
+        if (instance != null && !"running".equals(instance.state())) {
+            String detail = "the instance is " + instance.words();
+            return "stopped".equals(instance.state()) && isListed(probe)
+                    ? Finding.warning(detail, "start the instance")
+                    : Finding.notChecked(detail);
+        }
+        EtcdMembership cluster = view.knownMembers();
+        if (cluster != null
+                && !probe.isThere()
+                && cluster.members().stream()
+                        .anyMatch(member -> member.peerUrls().contains(probe.peerUrl()) && view.isGone(member))) {
+            return Finding.notChecked("the instance of this member is terminated");
+        }
+        return lacksQuorum(view) && !finding.isFailed() && !probe.isThere() && !isListed(probe)
+                ? Finding.notChecked("this instance is not a member, and cannot join until the cluster has a quorum")
+                : finding;
+    }
+
+    private boolean isListed(ProbeResult probe) {
+        EtcdMembership cluster = view.knownMembers();
+        return cluster != null
+                && cluster.members().stream()
+                        .anyMatch(member -> member.peerUrls().contains(probe.peerUrl()));
     }
 }

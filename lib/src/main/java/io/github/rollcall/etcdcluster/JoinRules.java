@@ -18,6 +18,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class JoinRules {
+    static final String LOST_QUORUM_ADVICE =
+            "Do not terminate the remaining members. If the missing members are permanently gone, follow \"Recover from a lost quorum\" in docs/etcd-recovery.md";
+
     private final ClusterView view;
     private final EtcdMembership cluster;
 
@@ -116,8 +119,7 @@ final class JoinRules {
         int voters = ClusterView.voters(cluster);
         return new Wait("cluster " + Long.toHexString(cluster.clusterId()) + " has no quorum: it needs "
                 + ClusterView.quorum(voters) + " of " + voters + " voting members; missing: " + view.missing(cluster)
-                + ". Do not terminate the remaining members. If the missing members are permanently gone, follow"
-                + " \"Recover from a lost quorum\" in docs/etcd-recovery.md");
+                + ". " + LOST_QUORUM_ADVICE);
     }
 
     /**

@@ -14,7 +14,6 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.check.EtcdChecks;
 import io.github.rollcall.etcdcluster.ClusterOptions;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
-import io.github.rollcall.etcdcluster.EtcdEnvironment;
 import io.github.rollcall.etcdcluster.GroupChecks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
@@ -106,10 +105,7 @@ public final class SetUpCheck {
                 }
             }
             if (output != null && (mode == Mode.START || mode == Mode.CLIENT)) {
-                list.add("output file", () -> {
-                    EtcdEnvironment.checkWritable(output);
-                    return Finding.ok(output + " is writable");
-                });
+                list.add("output file", () -> DiskCheck.output(output));
             }
         });
     }
@@ -216,7 +212,10 @@ public final class SetUpCheck {
                 observe(list, me.after(data).and(allowed, (own, any) -> Optional.of(own)), Mode.START);
         list.group("peer ports", group, (rows, found) -> found.addPeerPorts(rows));
         list.group("etcd quorum", group, (rows, found) -> {
-            if (found.hasCluster()) {
+            Optional<Finding> withoutQuorum = found.startWithoutQuorum();
+            if (withoutQuorum.isPresent()) {
+                rows.report("etcd quorum", withoutQuorum.get());
+            } else if (found.hasCluster()) {
                 URI member = found.servingMember();
                 rows.add(
                         "space for the data",

@@ -16,8 +16,10 @@ import io.github.rollcall.harness.S3Proxy;
 import io.github.rollcall.harness.Servers;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -158,8 +160,49 @@ class SetUpCheckTest {
         assertThat(withoutDelete.row("store write").result()).isEqualTo("ok");
         assertThat(withoutDelete.row("store read").result()).isEqualTo("not checked");
         assertThat(withoutDelete.row("newest backup").result()).isEqualTo("warning");
-        assertThat(withNeither.row("store write").result()).isEqualTo("not checked");
+        assertThat(withoutDelete.row("store abort upload").result()).isEqualTo("not checked");
+        assertThat(withNeither.row("store abort upload").result()).isEqualTo("failed");
         assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void aDeniedAbortFailsEvenIfS3LooksUpTheUploadFirst() {
+        Object before = state();
+        iam.answer(
+                "s3:AbortMultipartUpload",
+                request -> request.parameters().get("uploadId").equals("rollcall-check")
+                        ? new IamProxy.Response(404, "<Error><Code>NoSuchUpload</Code></Error>")
+                        : new IamProxy.Response(403, "<Error><Code>AccessDenied</Code></Error>"));
+
+        CheckReport report = CheckReport.of(
+                check("--backup", store, "--endpoints=" + node.clientUrl()).run());
+
+        assertThat(report.with("failed")).singleElement().asString().contains("allow s3:AbortMultipartUpload");
+        assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void aLostQuorumLeadsToTheRecoveryPage() {
+        try (EtcdLab lost = EtcdLab.cluster(3)) {
+            List<Node> nodes = lost.nodes();
+            lost.replace(nodes.get(1));
+            Node replacement = lost.replace(nodes.get(2));
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> lost.serving()
+                    .isEmpty());
+
+            for (InProcess tool : List.of(
+                    nodes.get(0).tool(),
+                    nodes.get(0).tool("--watch"),
+                    nodes.get(0).tool("--leave"),
+                    replacement.tool())) {
+                CheckReport report =
+                        CheckReport.of(tool.args("--check", "--json").run());
+
+                assertThat(report.checks()).noneMatch(row -> row.remedy().contains("start etcd"));
+                assertThat(report.with("failed")).isNotEmpty().allMatch(row -> row.remedy()
+                        .contains("etcd-recovery.md"));
+            }
+        }
     }
 
     @Test

@@ -214,12 +214,16 @@ public final class S3Bucket {
         uploading(key, upload -> upload.file(content, metadata));
     }
 
-    /** Begins a large upload, sends the text as a part, and aborts the upload. No object is created. */
-    public void rehearseUpload(String key, String text) {
-        uploading(key, upload -> upload.rehearse(text));
+    /**
+     * Begins a large upload, sends the text as a part, and aborts the upload.
+     *
+     * @return the reason why the upload could not be aborted. It was then completed, and the caller must delete the object.
+     */
+    public Optional<RollcallException> rehearseUpload(String key, String text) {
+        return uploading(key, upload -> upload.rehearse(text));
     }
 
-    /** Aborts an upload that does not exist. If the request is authorized, S3 rejects it with {@code NoSuchUpload}. */
+    /** Aborts an upload that does not exist. S3 may reject that with {@code NoSuchUpload} before it checks the permission. */
     public void abortUnknownUpload(String key) {
         call(s3 -> confirmed(
                 s3.abortMultipartUpload(request -> request.bucket(name).key(key).uploadId("rollcall-check"))));
@@ -307,7 +311,7 @@ public final class S3Bucket {
         }
     }
 
-    private String uploading(String key, Function<S3Upload, String> request) {
+    private <T> T uploading(String key, Function<S3Upload, T> request) {
         try {
             return call(s3 -> request.apply(new S3Upload(s3, this, key)));
         } catch (RollcallException e) {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
@@ -111,13 +112,29 @@ final class S3Upload {
         }
     }
 
-    /** Sends one part of an upload that is then aborted, and returns the ETag of that part. */
-    String rehearse(String text) {
+    /**
+     * Sends one part of an upload, and aborts the upload. If S3 refuses that, the upload is completed instead, because an object
+     * can be deleted.
+     *
+     * @return the reason why the upload could not be aborted
+     */
+    Optional<RollcallException> rehearse(String text) {
         String uploadId = begin(Map.of());
+        CompletedPart part;
         try {
-            return part(uploadId, 1, Body.of(text)).eTag();
-        } finally {
+            part = part(uploadId, 1, Body.of(text));
+        } catch (RuntimeException e) {
             abort(uploadId);
+            throw e;
+        }
+        try {
+            S3Errors.translate(() -> s3.abortMultipartUpload(
+                    request -> request.bucket(bucket).key(key).uploadId(uploadId)));
+            return Optional.empty();
+        } catch (RollcallException e) {
+            s3.completeMultipartUpload(request ->
+                    request.bucket(bucket).key(key).uploadId(uploadId).multipartUpload(upload -> upload.parts(part)));
+            return Optional.of(e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcdcluster.backup.Sizes;
+import io.github.rollcall.etcdcluster.internal.output.OutputFile;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -22,6 +23,24 @@ public final class DiskCheck {
                         ExitCode.CONFIG,
                         folder + " is not a writable directory",
                         "set --backup-temp-dir, and add it to the unit's ReadWritePaths=");
+    }
+
+    /** Checks the file of {@code --output}, as a run does before it changes anything. */
+    public static Finding output(Path file) {
+        try {
+            OutputFile.of(file).checkWritable();
+            return Finding.ok(file + " is writable");
+        } catch (RollcallException e) {
+            Path folder = file.toAbsolutePath().normalize().getParent();
+            if (folder != null
+                    && (folder.startsWith("/run") || folder.startsWith("/var/run"))
+                    && Files.notExists(folder)) {
+                return Finding.notChecked(
+                        folder + " does not exist; systemd creates a unit's RuntimeDirectory= when the unit starts",
+                        "use --check-unit UNIT");
+            }
+            return Finding.failed(e, "create the directory for this user, or correct --output");
+        }
     }
 
     /** Checks the free space of the file system on which the folder is, or would be created. */

@@ -13,11 +13,15 @@ import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks each permission on the store. A probe is written only after S3 has authorized the request that removes it. */
 @NullMarked
 public final class StoreChecks {
+    /** No object has this ETag, so a request with it changes nothing. */
+    private static final String WRONG_ETAG = "\"00000000000000000000000000000000\"";
+
     private static final String PROBE_TEXT = "This object is a probe of etcd-aws-cluster --check. It can be deleted.\n";
 
     /** What a command line does with the store. */
@@ -32,10 +36,15 @@ public final class StoreChecks {
         UPLOAD_AND_DELETE
     }
 
-    /** What happened to the probe. The second finding is empty if no object was written. */
-    private record RoundTrip(Finding write, Optional<Finding> read) {}
+    /**
+     * What happened to the probe.
+     *
+     * @param read is empty if no object was written
+     * @param abort is empty if no upload was begun
+     */
+    private record RoundTrip(Finding write, Optional<Finding> read, Optional<Finding> abort) {}
 
-    /** Whether a probe object and a probe upload could be removed again. */
+    /** The responses to deleting an object and aborting an upload that do not exist. */
     private record Removal(Finding delete, Finding abort) {}
 
     /** What a read shows after the probe has been deleted. */
@@ -89,7 +98,12 @@ public final class StoreChecks {
             rows.report("store write", trip.write().orWarning("a restore would not be recorded in the store"));
         } else {
             rows.report("store write", trip.write());
-            rows.report("store abort upload", isDoubtful ? unconfirmed(removal.abort()) : removal.abort());
+            Finding abort = trip.abort()
+                    .orElseGet(() -> removal.abort().result() == Finding.Result.OK
+                            ? Finding.notChecked(
+                                    "s3:AbortMultipartUpload was not tested, because that needs s3:PutObject and s3:DeleteObject")
+                            : removal.abort());
+            rows.report("store abort upload", isDoubtful ? unconfirmed(abort) : abort);
         }
         if (afterwards == ProbeState.PRESENT) {
             Finding left = Finding.failed(
@@ -138,32 +152,40 @@ public final class StoreChecks {
     }
 
     private RoundTrip roundTrip(Removal removal, Use use) {
-        boolean canDelete = removal.delete().result() == Finding.Result.OK;
-        boolean canAbort = removal.abort().result() == Finding.Result.OK;
-        if (!canDelete && !canAbort) {
-            return new RoundTrip(
-                    removal.delete().exit() == ExitCode.REFUSED
-                            ? Finding.notChecked(
-                                    "s3:PutObject was not tested, because a probe could not be removed again",
-                                    "allow s3:AbortMultipartUpload on " + arn("/" + prefix + "*"))
-                            : removal.delete(),
-                    Optional.empty());
+        if (removal.delete().result() != Finding.Result.OK) {
+            Finding write = removal.delete().exit() == ExitCode.REFUSED ? writeWithoutEffect() : removal.delete();
+            return new RoundTrip(write, Optional.empty(), Optional.empty());
         }
+        AtomicReference<Finding> abort = new AtomicReference<>();
         Finding write = onObjects("s3:PutObject").probe(() -> {
             // A large backup is uploaded in parts, which needs a further permission on a KMS key.
-            if (canAbort && (use != Use.RESTORE || !canDelete)) {
-                bucket.rehearseUpload(probe, PROBE_TEXT);
+            if (use != Use.RESTORE && removal.abort().result() == Finding.Result.OK) {
+                abort.set(rehearse());
             }
-            return canDelete ? bucket.write(probe, PROBE_TEXT) : probe;
+            return bucket.write(probe, PROBE_TEXT);
         });
-        if (!canDelete || write.result() != Finding.Result.OK) {
-            return new RoundTrip(write, Optional.empty());
-        }
+        Optional<Finding> aborted = Optional.ofNullable(abort.get());
+        boolean isWritten = write.result() == Finding.Result.OK;
         try {
-            return new RoundTrip(write, Optional.of(readProbe()));
+            return new RoundTrip(write, isWritten ? Optional.of(readProbe()) : Optional.empty(), aborted);
         } finally {
-            bucket.delete(probe);
+            if (isWritten || aborted.filter(Finding::isFailed).isPresent()) {
+                bucket.delete(probe);
+            }
         }
+    }
+
+    /** Only a real upload shows whether aborting is allowed. */
+    private Finding rehearse() {
+        Permission permission = onObjects("s3:AbortMultipartUpload");
+        return bucket.rehearseUpload(probe, PROBE_TEXT).map(permission::failure).orElseGet(permission::allowed);
+    }
+
+    /** A probe could not be deleted, so this write has a condition that is never true. */
+    private Finding writeWithoutEffect() {
+        Finding write = onObjects("s3:PutObject").probe(() -> bucket.replace(probe, PROBE_TEXT, WRONG_ETAG));
+        // Some stores do not support conditional writes, and backups do not need them.
+        return write.exit() == ExitCode.CONFIG ? write.orNotChecked() : write;
     }
 
     private Finding readProbe() {
