@@ -64,6 +64,7 @@ class InterfacesTest {
             EtcdLab lab = features.backUpAndWatch();
             Interfaces now = new Interfaces();
             features.observeLists(lab, now);
+            features.observeCheck(now);
             await().untilAsserted(() -> {
                 fleet.observe(now);
                 features.observeWatch(now);

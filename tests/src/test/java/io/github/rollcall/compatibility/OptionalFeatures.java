@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -52,6 +53,41 @@ final class OptionalFeatures implements AutoCloseable {
                 "sh",
                 "-c",
                 script);
+    }
+
+    /** Runs clustercron with its store in the bucket. */
+    Run inS3(String... args) {
+        return fleet.tool("clustercron")
+                .env("ETCDCTL_ENDPOINTS", null)
+                .env("AWS_ENDPOINT_URL_S3", Moto.shared().url().toString())
+                .env("CLUSTERCRON_STORE", "s3://" + bucket + "/cron")
+                .args(args)
+                .run();
+    }
+
+    /** Runs a job with its store in the bucket. The slot is 50 years long, so it is still the current one when a test reads it. */
+    Run jobInS3(String name, String script) {
+        return inS3(
+                "--instance-id=" + fleet.instance,
+                "--job=" + name,
+                "--slot=438000h",
+                "--keep-output",
+                "-o",
+                "elb",
+                "web",
+                "sh",
+                "-c",
+                script);
+    }
+
+    /** Starts elb-presence for the load balancer {@code shop}, on an instance that follows Auto Scaling. */
+    Run followScaling(MetadataServer metadata) {
+        Run daemon = fleet.tool("elb-presence")
+                .on(metadata)
+                .args("--elb", "shop", "--leave-on", "scale-in")
+                .start();
+        cleanUp.push(daemon::close);
+        return daemon;
     }
 
     Run clustercron(String... args) {
@@ -130,6 +166,13 @@ final class OptionalFeatures implements AutoCloseable {
                 "clustercron jobs --json", clustercron("jobs", "--json").out());
         interfaces.addJson("clustercron history --json", succeeded(clustercron("history", "--json", "nightly")));
         interfaces.addMetrics("clustercron", clustercron("jobs", "--prometheus").out());
+    }
+
+    /** Adds the format of the report of {@code --check}. */
+    void observeCheck(Interfaces interfaces) {
+        interfaces.addJson(
+                "clustercron --check --json",
+                succeeded(clustercron("--check", "--json", "--instance-id=" + fleet.instance, "elb", "web")));
     }
 
     static String succeeded(Run run) {

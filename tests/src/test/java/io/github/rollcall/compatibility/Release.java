@@ -30,6 +30,11 @@ public enum Release {
         return compareTo(V0_3_0) >= 0;
     }
 
+    /** Returns true if this release has the job store in S3, the histories of backups, the standby file and {@code --check}. */
+    boolean hasStores() {
+        return compareTo(V0_4_0) >= 0;
+    }
+
     /** Returns the name of the container in this release's recording. */
     String container() {
         return "sample-" + version.replace('.', '-');

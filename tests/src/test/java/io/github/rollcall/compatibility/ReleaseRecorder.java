@@ -1,5 +1,6 @@
 package io.github.rollcall.compatibility;
 
+import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -72,7 +74,54 @@ class ReleaseRecorder {
                 recordFeatures(release, features, interfaces);
             }
         }
+        if (release.hasStores()) {
+            try (Fleet fleet = new Fleet(tools::get, folder.resolve("stores"));
+                    OptionalFeatures features = new OptionalFeatures(fleet)) {
+                features.observeCheck(interfaces);
+                recordJobStore(features, release.recorded());
+                recordBackupStore(features, release.recorded());
+                recordStandby(features, release.recorded());
+            }
+        }
         Files.write(release.recorded().resolve("interfaces.txt"), interfaces.lines());
+    }
+
+    private static void recordJobStore(OptionalFeatures features, Path to) throws IOException {
+        succeeded(features.jobInS3("nightly", "echo all done"));
+        assertThat(features.jobInS3("broken", "echo no disk; exit 3").exit()).isEqualTo(3);
+        succeeded(features.inS3("pause", "paused"));
+        new StoreSample(to.resolve("job-store")).record(features.s3, features.bucket, "cron/");
+        Files.writeString(
+                to.resolve("job-store-jobs.json"),
+                features.inS3("jobs", "--json").out());
+        Files.writeString(
+                to.resolve("job-store-history.json"), succeeded(features.inS3("history", "--json", "nightly")));
+    }
+
+    /** Records a store in which an operator went back to the older of two backups. The restored cluster has a policy. */
+    private static void recordBackupStore(OptionalFeatures features, Path to) throws IOException {
+        EtcdLab lab = features.newGroup();
+        features.startCluster(lab);
+        lab.write(OptionalFeatures.DATA);
+        String older = succeeded(features.clusterTool(lab).args("--backup").run());
+        lab.write("/data/abandoned");
+        succeeded(features.clusterTool(lab).args("--backup").run());
+        lab.nodes().forEach(lab::retire);
+        lab.scale(1);
+        features.startCluster(lab, "--restore", older.strip());
+        lab.write("/data/after-the-restore");
+        succeeded(features.clusterTool(lab).args("--backup", "--keep-last=30").run());
+        new StoreSample(to.resolve("backup-store")).record(features.s3, features.bucket, "etcd/");
+    }
+
+    private static void recordStandby(OptionalFeatures features, Path to) throws IOException {
+        try (MetadataServer metadata =
+                MetadataServer.of(OptionalFeatures.INSTANCE, "10.0.0.7").targetState("Standby")) {
+            features.followScaling(metadata);
+            Path file = features.fleet.stateFolder().resolve("target-lifecycle-state");
+            await().until(() -> Files.exists(file));
+            Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     private static void recordFeatures(Release release, OptionalFeatures features, Interfaces interfaces)

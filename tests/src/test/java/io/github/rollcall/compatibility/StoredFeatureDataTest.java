@@ -140,7 +140,7 @@ class StoredFeatureDataTest {
     }
 
     /** A later version may add fields. */
-    private static void assertContains(JsonElement actual, JsonElement recorded) {
+    static void assertContains(JsonElement actual, JsonElement recorded) {
         if (recorded.isJsonArray()) {
             assertThat(actual.getAsJsonArray()).isNotEmpty().hasSameSizeAs(recorded.getAsJsonArray());
             for (int i = 0; i < recorded.getAsJsonArray().size(); i++) {
@@ -158,11 +158,11 @@ class StoredFeatureDataTest {
         }
     }
 
-    private static JsonObject json(Release release, String file) throws IOException {
+    static JsonObject json(Release release, String file) throws IOException {
         return parse(Files.readString(release.recorded().resolve(file)));
     }
 
-    private static JsonObject parse(String text) {
+    static JsonObject parse(String text) {
         return JsonParser.parseString(text).getAsJsonObject();
     }
 
