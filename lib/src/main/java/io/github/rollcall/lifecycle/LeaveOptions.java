@@ -22,6 +22,9 @@ import picocli.CommandLine.Spec;
 @NullMarked
 @Command(optionListHeading = "Instance lifecycle:%n")
 public final class LeaveOptions extends OptionGroup {
+    /** systemd passes an empty variable as an empty argument. It selects the same notices as a variable that is not set. */
+    private static final String IN_UNITS = "spot,scale-in";
+
     private final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
 
     /** This is null if the options are not part of a command line. */
@@ -39,7 +42,7 @@ public final class LeaveOptions extends OptionGroup {
     void setLeaveOn(List<String> lists) {
         reasons.clear();
         for (String list : lists) {
-            for (String name : list.split(",", -1)) {
+            for (String name : (list.isBlank() ? IN_UNITS : list).split(",", -1)) {
                 if (name.strip().equalsIgnoreCase("none")) {
                     reasons.clear();
                     continue;

@@ -1,0 +1,66 @@
+package io.github.rollcall.install;
+
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Expands a unit's {@code ExecStart=} and {@code Environment=} as systemd does, for the syntax that the shipped units use. */
+record UnitFile(String text) {
+    private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
+    private static final Pattern EXPANSION = Pattern.compile("\\$\\$|\\$\\{(\\w+)}");
+
+    static UnitFile shipped(String name) throws IOException {
+        return new UnitFile(Files.readString(ToolRunner.root().resolve("examples/systemd/" + name)));
+    }
+
+    /** Returns the words of all lines with this setting. */
+    List<String> words(String setting) {
+        return text.replace("\\\n", " ")
+                .lines()
+                .filter(line -> line.startsWith(setting + "="))
+                .flatMap(line -> split(line.substring(setting.length() + 1)).stream())
+                .toList();
+    }
+
+    /** Returns the unit's variables, overridden by those of its file in {@code /etc/default}. */
+    Map<String, String> environment(Map<String, String> settings) {
+        Map<String, String> environment = new TreeMap<>();
+        for (String assignment : words("Environment")) {
+            String[] parts = assignment.split("=", 2);
+            environment.put(parts[0], parts[1]);
+        }
+        environment.putAll(settings);
+        return environment;
+    }
+
+    List<String> command(Map<String, String> settings) {
+        Map<String, String> environment = environment(settings);
+        List<String> command = new ArrayList<>();
+        for (String word : words("ExecStart")) {
+            if (word.matches("\\$\\w+")) {
+                command.addAll(split(environment.getOrDefault(word.substring(1), "")));
+            } else {
+                command.add(EXPANSION
+                        .matcher(word)
+                        .replaceAll(found -> Matcher.quoteReplacement(
+                                found.group(1) == null ? "$" : environment.getOrDefault(found.group(1), ""))));
+            }
+        }
+        return command;
+    }
+
+    private static List<String> split(String line) {
+        return WORD.matcher(line).results().map(UnitFile::unquoted).toList();
+    }
+
+    private static String unquoted(MatchResult word) {
+        return word.group(1) != null ? word.group(1) : word.group(2) != null ? word.group(2) : word.group(3);
+    }
+}

@@ -1,0 +1,148 @@
+package io.github.rollcall.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.lifecycle.LeaveOptions;
+import io.github.rollcall.tool.Durations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Checks that a variable means the same in every unit that has it. */
+class UnitVariablesTest {
+    private static final Map<String, String> REQUIRED =
+            Map.of("KEY", "elb/us-east-1/web/multiple", "PRESENCE", "--all", "SERVER", "/bin/true");
+
+    /** The units by the variables that their commands use. */
+    private static final Map<String, Set<String>> UNITS = new TreeMap<>();
+
+    /** Has a program for each tool that prints its name and its arguments. */
+    @TempDir
+    private static Path bin;
+
+    @BeforeAll
+    static void readTheUnits() throws IOException {
+        try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
+            for (String name : files.map(file -> file.getFileName().toString()).toList()) {
+                Pattern.compile("\\$\\{?([A-Z_]+)")
+                        .matcher(String.join(" ", UnitFile.shipped(name).words("ExecStart")))
+                        .results()
+                        .forEach(use -> UNITS.computeIfAbsent(use.group(1), unused -> new TreeSet<>())
+                                .add(name));
+            }
+        }
+        for (String tool : List.of("elb-presence", "etcd-presence", "lbmanager", "etcd-aws-cluster")) {
+            Programs.write(bin.resolve(tool), "#!/bin/sh\nprintf '%s\\n' \"${0##*/}\" \"$@\"\n");
+        }
+    }
+
+    @Test
+    void theTableHasEveryVariableThatSeveralUnitsUse() {
+        assertThat(UNITS.keySet())
+                .filteredOn(variable -> UNITS.get(variable).size() > 1)
+                .containsExactly("LEAVE_ON", "OPTIONS");
+        assertThat(UNITS.get("LEAVE_ON")).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            LEAVE_ON |                                           | scale-in,spot
+            LEAVE_ON | ''                                        | scale-in,spot
+            LEAVE_ON | ' '                                       | scale-in,spot
+            LEAVE_ON | none                                      | ''
+            LEAVE_ON | Spot                                      | spot
+            LEAVE_ON | spot, scale-in                            | scale-in,spot
+            LEAVE_ON | ' rebalance ,maintenance '                | maintenance,rebalance
+            LEAVE_ON | spot scale-in                             | refused
+            LEAVE_ON | *                                         | refused
+            LEAVE_ON | spot,$(false)                             | refused
+            OPTIONS  | ''                                        | scale-in,spot
+            OPTIONS  | --leave-on none                           | ''
+            OPTIONS  | --leave-on "none, spot" --leave-on=rebalance | rebalance,spot
+            """)
+    void aVariableMeansTheSameInEveryUnit(String variable, String value, String notices) throws IOException {
+        for (String unit : UNITS.get(variable)) {
+            assertThat(notices(UnitFile.shipped(unit), value == null ? Map.of() : Map.of(variable, value)))
+                    .as(unit)
+                    .isEqualTo(notices);
+        }
+    }
+
+    /** Each line works with the unit of the named release, and must have the same effect with today's unit. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            V0_3_0 | etcd-presence.service | LEAVE    | ''              | ''
+            V0_3_0 | etcd-presence.service | LEAVE    | --leave-on spot | spot
+            V0_4_0 | etcd-presence.service | LEAVE    | --leave-on spot | spot
+            V0_4_0 | etcd-presence.service | LEAVE_ON | ''              | scale-in,spot
+            V0_4_0 | etcd-presence.service | LEAVE_ON | none            | ''
+            V0_4_0 | elb-presence@.service | LEAVE_ON | spot, scale-in  | scale-in,spot
+            """)
+    void theSettingsOfAReleaseKeepTheirEffect(
+            Release release, String unit, String variable, String value, String notices) throws IOException {
+        UnitFile released =
+                new UnitFile(release.file("lib/src/main/resources/io/github/rollcall/install/systemd/" + unit));
+
+        assertThat(notices(released, Map.of(variable, value))).isEqualTo(notices);
+        assertThat(notices(UnitFile.shipped(unit), Map.of(variable, value))).isEqualTo(notices);
+    }
+
+    /** Runs the unit's command, and lets the real tool parse the arguments that arrive. */
+    private static String notices(UnitFile unit, Map<String, String> line) {
+        Map<String, String> settings = new TreeMap<>(REQUIRED);
+        settings.putAll(line);
+        ToolRunner start = ToolRunner.command(unit.command(settings).stream()
+                .map(word -> word.replace("/usr/local/bin", bin.toString()))
+                .toArray(String[]::new));
+        for (Map.Entry<String, String> variable : unit.environment(settings).entrySet()) {
+            start = start.env(variable.getKey(), variable.getValue());
+        }
+        List<String> words = start.run().out().lines().toList();
+        CommandLine tool =
+                new CommandLine(InProcess.tool(words.get(0))).registerConverter(Duration.class, Durations::parse);
+        List<CommandLine> parsed;
+        try {
+            parsed = tool.parseArgs(words.subList(1, words.size()).toArray(String[]::new))
+                    .asCommandLineList();
+        } catch (CommandLine.ParameterException e) {
+            assertThat(e).hasMessageContaining("--leave-on");
+            return "refused";
+        }
+        return leaveOptions(parsed.get(parsed.size() - 1).getCommandSpec()).findFirst().orElseThrow().reasons().stream()
+                .map(String::valueOf)
+                .sorted()
+                .collect(Collectors.joining(","));
+    }
+
+    private static Stream<LeaveOptions> leaveOptions(CommandSpec command) {
+        return command.userObject() instanceof LeaveOptions options
+                ? Stream.of(options)
+                : command.mixins().values().stream().flatMap(UnitVariablesTest::leaveOptions);
+    }
+}
