@@ -24,7 +24,7 @@ final class EtcdRestoreGuard {
     /** Before a cluster's id in etcd: its reset is not accepted yet. */
     private static final String RESET_OF = "reset of ";
 
-    private static final String FILE = "etcd-revision";
+    static final String FILE = "etcd-revision";
     private static final String ANOTHER =
             "the etcd cluster was replaced or restored from a backup (--accept-reset): its cluster id was ";
 

@@ -10,6 +10,7 @@ import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.membership.ConfigPath;
+import io.github.rollcall.process.internal.StateFolders;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Path;
@@ -248,8 +249,9 @@ public final class ManagerOptions {
 
         /** Where to note etcd's revision: the folder that systemd gives a service; or null. */
         Path stateFolder() {
-            String folder = environment().get("STATE_DIRECTORY");
-            return folder == null ? null : Path.of(folder);
+            return StateFolders.file(environment(), EtcdRestoreGuard.FILE)
+                    .map(Path::getParent)
+                    .orElse(null);
         }
 
         Planner planner() {

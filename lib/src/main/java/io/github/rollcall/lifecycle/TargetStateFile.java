@@ -1,5 +1,6 @@
 package io.github.rollcall.lifecycle;
 
+import io.github.rollcall.process.internal.StateFolders;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
@@ -22,10 +23,7 @@ record TargetStateFile(Path path) {
 
     /** Returns the file in the unit's state directory, or nothing if systemd has not set one. */
     static Optional<TargetStateFile> of(Map<String, String> environment) {
-        String directory = environment.getOrDefault("STATE_DIRECTORY", "").split(":", -1)[0];
-        return directory.isBlank()
-                ? Optional.empty()
-                : Optional.of(new TargetStateFile(Path.of(directory, "target-lifecycle-state")));
+        return StateFolders.file(environment, "target-lifecycle-state").map(TargetStateFile::new);
     }
 
     /** Returns true for the states in which an operator stops and starts an instance. Auto Scaling starts a warm one. */

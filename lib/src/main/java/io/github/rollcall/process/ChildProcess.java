@@ -1,5 +1,6 @@
 package io.github.rollcall.process;
 
+import io.github.rollcall.process.internal.StateFolders;
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -53,6 +54,7 @@ public record ChildProcess(Process process, boolean ownGroup) {
         ProcessBuilder builder =
                 new ProcessBuilder(words).inheritIO().redirectOutput(output).redirectError(output);
         CallerEnvironment.restore(builder.environment());
+        StateFolders.hideOwnFolder(builder.environment());
         try {
             return new ChildProcess(builder.start(), ownGroup);
         } catch (IOException e) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.lifecycle.Presence.Absent;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,6 +185,25 @@ class NoticeReaderTest {
         assertThat(poll() instanceof Absent).isEqualTo(isAbsent);
         poll(Reason.SCALE_IN, "InService");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    /** Version 0.4.0 used the first folder, which can be that of the server. */
+    @ParameterizedTest
+    @ValueSource(strings = {"app", "own", "shop"})
+    void theStandbyFileIsFoundInEveryFolderOfTheUnit(String name, @TempDir Path folder) throws IOException {
+        Path saved = Files.createDirectory(folder.resolve(name)).resolve("target-lifecycle-state");
+        Files.writeString(saved, "i-1 Standby\n");
+        file = TargetStateFile.of(Map.of(
+                "STATE_DIRECTORY",
+                "%1$s/app:%1$s/own:%1$s/shop".formatted(folder),
+                "ROLLCALL_STATE_DIRECTORY",
+                folder + "/own"));
+        documents.put("instance-id", "i-1");
+        reader = reader(Set.of(Reason.SCALE_IN), Set.of());
+
+        assertThat(poll()).isInstanceOf(Absent.class);
+        poll(Reason.SCALE_IN, "InService");
+        assertThat(saved).doesNotExist();
     }
 
     @ParameterizedTest

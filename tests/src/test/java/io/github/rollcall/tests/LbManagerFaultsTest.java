@@ -91,7 +91,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         String[] ids = instances(2);
         put("multiple", ids);
         Run run = closedAfterwards(
-                lbmanager().env("STATE_DIRECTORY", folder.toString()).start());
+                lbmanager().env("STATE_DIRECTORY", folder + ":/unused").start());
         awaitMembers(ids);
         assertThat(run.signal("TERM").exit()).isZero();
 

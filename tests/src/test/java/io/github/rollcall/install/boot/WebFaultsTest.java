@@ -144,12 +144,18 @@ class WebFaultsTest extends WebScene {
         guest.write(
                         "/etc/default/server-with-presence",
                         "ELB_NAME=" + balancer + "\nSERVER=/usr/bin/python3 -m http.server --directory /srv 80\n")
+                .write(
+                        "/etc/systemd/system/server-with-presence.service.d/state.conf",
+                        "[Service]\nStateDirectory=shop\n")
                 .boot();
         guest.sh("curl -fsSO " + url + "/install.sh; sh install.sh elb-presence --start server-with-presence");
         guest.awaitActive("server-with-presence");
         guest.eventually(
                 "the server responds", () -> guest.run("curl -f localhost").exit() == 0);
         assertThat(moto.members(balancer)).containsExactly(id);
+        assertThat(guest.sh("for pid in $(cat /proc/" + mainPid("server-with-presence")
+                        + "/task/*/children); do tr '\\0' '\\n' </proc/$pid/environ; done | grep STATE_DIRECTORY"))
+                .isEqualTo("STATE_DIRECTORY=/var/lib/shop\n");
 
         guest.sh("kill -KILL " + mainPid("server-with-presence") + "; sleep 1; systemctl stop server-with-presence");
 
