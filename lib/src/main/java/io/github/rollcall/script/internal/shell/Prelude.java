@@ -1,8 +1,8 @@
 package io.github.rollcall.script.internal.shell;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The snippets that run before those of the user. */
@@ -23,14 +23,33 @@ final class Prelude {
             "java.util.stream",
             "io.github.rollcall.script");
 
+    /** JBang gives these methods to every {@code .jsh} script. There are few overloads, because each declaration slows the start. */
+    private static final List<String> METHODS = List.of(
+            "void print(Object value) { System.out.print(value); }",
+            "void print(char[] text) { System.out.print(text); }",
+            "void println() { System.out.println(); }",
+            "void println(Object value) { System.out.println(value); }",
+            "void println(char[] text) { System.out.println(text); }",
+            "void printf(String format, Object... values) { System.out.printf(format, values); }",
+            "void printf(Locale locale, String format, Object... values) { System.out.printf(locale, format, values); }",
+            "Stream<String> lines() { return new BufferedReader(new InputStreamReader(System.in)).lines(); }",
+            "Stream<String> lines(String file) throws IOException { return Files.lines(Path.of(file)); }");
+
+    /** From this version on, JShell imports the whole module {@code java.base} by default. */
+    private static final int MODULE_IMPORTS = 25;
+
     private Prelude() {}
 
     static List<String> snippets() {
-        return Stream.concat(
-                        PACKAGES.stream().map(name -> "import " + name + ".*;"),
-                        Stream.of(
-                                "import io.github.rollcall.tool.RollcallException;", "Rollcall rc = Rollcall.open();"))
-                .toList();
+        List<String> snippets = new ArrayList<>();
+        if (Runtime.version().feature() >= MODULE_IMPORTS) {
+            snippets.add("import module java.base;");
+        }
+        PACKAGES.forEach(name -> snippets.add("import " + name + ".*;"));
+        snippets.add("import io.github.rollcall.tool.RollcallException;");
+        snippets.addAll(METHODS);
+        snippets.add("Rollcall rc = Rollcall.open();");
+        return snippets;
     }
 
     /** Returns the declaration of {@code args}. Each argument stays text, whichever characters it contains. */
