@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,11 @@ public final class LeasedKeys {
             return false;
         }
 
+        /** Returns true if the other keys are written even when etcd denies this one. See {@link LeasedKeys#denied}. */
+        default boolean isOptional(String key) {
+            return false;
+        }
+
         /** Returns the name of the key's group. Each group is read as one range, so few foreign keys should lie within it. */
         default String groupOf(String key) {
             return "";
@@ -86,6 +92,8 @@ public final class LeasedKeys {
 
     /** The keys that were last written completely, until their lease is revoked. */
     private Map<String, String> written = Map.of();
+
+    private volatile Set<String> denied = Set.of();
 
     private volatile Lease lease;
     /** Whether anything may hang on the lease. */
@@ -164,6 +172,11 @@ public final class LeasedKeys {
         RollcallException failure = problem;
         String why = failure == null ? "not in etcd yet" : failure.getMessage();
         return isInSync() ? null : why;
+    }
+
+    /** Returns the optional keys that the etcd user may not write. They are tried again whenever all keys are written. */
+    public Set<String> denied() {
+        return denied;
     }
 
     /** When what failed is tried again; null where nothing has failed. */
@@ -291,6 +304,7 @@ public final class LeasedKeys {
     /** Reads the keys that were written, with one request per group. */
     private List<EtcdEntry> read() {
         return held.keySet().stream()
+                .filter(key -> !denied.contains(key))
                 .collect(Collectors.groupingBy(owner::groupOf, Collectors.toCollection(TreeSet::new)))
                 .values()
                 .stream()
@@ -301,6 +315,7 @@ public final class LeasedKeys {
     /** Looks whether what was put still hangs on the lease. */
     private void look() {
         TreeMap<String, String> missing = new TreeMap<>(held);
+        missing.keySet().removeAll(denied);
         Map<String, String> others = new TreeMap<>();
         for (EtcdEntry there : read()) {
             String value = missing.remove(there.key());
@@ -337,6 +352,37 @@ public final class LeasedKeys {
         left.entrySet().retainAll(all.entrySet());
         List<String> keys =
                 all.keySet().stream().filter(key -> !left.containsKey(key)).toList();
+        try {
+            write(keys, all);
+            denied = Set.of();
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED || keys.stream().noneMatch(owner::isOptional)) {
+                throw e;
+            }
+            denied = writeWhatIsAllowed(keys, all);
+        }
+        held = all;
+        written = all;
+    }
+
+    /** Writes the required keys together and each optional key on its own. Returns the optional keys that etcd denied. */
+    private Set<String> writeWhatIsAllowed(List<String> keys, Map<String, String> values) {
+        write(keys.stream().filter(key -> !owner.isOptional(key)).toList(), values);
+        Set<String> refused = new TreeSet<>();
+        for (String key : keys.stream().filter(owner::isOptional).toList()) {
+            try {
+                write(List.of(key), values);
+            } catch (RollcallException e) {
+                if (e.exit() != ExitCode.REFUSED) {
+                    throw e;
+                }
+                refused.add(key);
+            }
+        }
+        return Set.copyOf(refused);
+    }
+
+    private void write(List<String> keys, Map<String, String> all) {
         for (int from = 0; from < keys.size(); from += EtcdTransaction.MOST) {
             if (from > 0) {
                 lease.renew();
@@ -353,8 +399,6 @@ public final class LeasedKeys {
                 throw e;
             }
         }
-        held = all;
-        written = all;
     }
 
     /** The one before is not renewed any more, and revoked once the desired keys hang on another. */

@@ -5,6 +5,7 @@ import io.github.rollcall.etcd.LeasedKeys;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,30 @@ final class ContainerPresence {
 
     Optional<Publication> publication() {
         return Optional.ofNullable(publication);
+    }
+
+    /** Returns the container's DNS names, without those that etcd has denied. */
+    List<String> dnsNames() {
+        return publication().stream()
+                .flatMap(one -> one.dns().names().stream())
+                .filter(Predicate.not(deniedNames()::containsKey))
+                .toList();
+    }
+
+    /** Returns one sentence for each probable mistake, and for each DNS name that etcd has denied. */
+    List<String> warnings() {
+        List<String> warnings =
+                new ArrayList<>(publication().map(Publication::warnings).orElse(List.of()));
+        deniedNames()
+                .forEach((dnsName, key) -> warnings.add("no DNS record for " + dnsName
+                        + ": the etcd user may not write " + key + "; the other keys are published"));
+        return warnings;
+    }
+
+    private Map<String, String> deniedNames() {
+        return publication()
+                .map(one -> one.dns().projectNamesOf(lease.denied()))
+                .orElse(Map.of());
     }
 
     String reason() {
@@ -137,7 +163,8 @@ final class ContainerPresence {
                     .filter(announcement -> desired.containsKey(announcement.key()))
                     .map(announcement -> announcement.member().toString())
                     .toList();
-            String names = words(publication.dns().names());
+            String names = words(dnsNames());
+            logOnce(warnings(), log::warn);
             log.info(event, "ports", orNull(ports), "announced", orNull(words(announced)), "dns", orNull(names));
             // There may be thousands of ports.
             history.add(name, "%s: %.500s".formatted(event, ports.isEmpty() ? names : ports), "done");

@@ -33,8 +33,7 @@ public record ContainerView(
         List<String> problems = new ArrayList<>(
                 presence.publication().map(Publication::problems).orElse(List.of()));
         problems.addAll(conflicts);
-        List<String> warnings =
-                presence.publication().map(Publication::warnings).orElse(List.of());
+        List<String> warnings = presence.warnings();
         List<Status.Member> members = new ArrayList<>();
         presence.publication().filter(Publication::isActive).ifPresent(publication -> {
             publication.ports().forEach((port, address) -> members.add(member(port + " at " + address, lease)));
@@ -45,7 +44,7 @@ public record ContainerView(
                                 ? new Status.Member(name, false, false, Level.OK, "", Publisher.SUPERSEDED)
                                 : member(name, shared.getOrDefault(announcement.key(), lease)));
             }
-            publication.dns().names().forEach(name -> members.add(member("DNS " + name, lease)));
+            presence.dnsNames().forEach(name -> members.add(member("DNS " + name, lease)));
         });
         presence.publication().ifPresent(publication -> publication
                 .notes()

@@ -127,6 +127,11 @@ public final class Publisher {
             }
 
             @Override
+            public boolean isOptional(String key) {
+                return isProjectName(key);
+            }
+
+            @Override
             public String groupOf(String key) {
                 // The other keys lie among those of other hosts, so each is read on its own.
                 return isBelowRoot(key) ? "" : key;
@@ -161,6 +166,11 @@ public final class Publisher {
     /** A key of class {@code multiple} is also deleted in a switch, when its load balancer changes to class {@code single}. */
     private boolean isSwitchedAway(Announcement announcement) {
         return announcement.isSingle() || !etcd.all(announcement.singlePrefix()).isEmpty();
+    }
+
+    /** No label asks for the name in a Compose project, so an etcd user who is limited to one service may lack the permission. */
+    private synchronized boolean isProjectName(String key) {
+        return publications.stream().anyMatch(one -> one.dns().projectNames().containsKey(key));
     }
 
     private synchronized Optional<Announcement> announcementOf(String key) {

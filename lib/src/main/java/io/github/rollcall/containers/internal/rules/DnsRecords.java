@@ -50,10 +50,26 @@ public final class DnsRecords {
      * @param names the names that resolve to the container, such as {@code web.example.com}
      * @param keys the keys and their values
      * @param services the service names, which other containers may also have
+     * @param projectNames the names of the form {@code SERVICE.PROJECT.compose.DOMAIN}, by key
      */
-    public record Result(SortedSet<String> names, Map<String, String> keys, Set<DnsName> services) {
+    public record Result(
+            SortedSet<String> names,
+            Map<String, String> keys,
+            Set<DnsName> services,
+            Map<String, String> projectNames) {
         static Result none() {
-            return new Result(new TreeSet<>(), new TreeMap<>(), new HashSet<>());
+            return new Result(new TreeSet<>(), new TreeMap<>(), new HashSet<>(), new TreeMap<>());
+        }
+
+        /** Returns the names that do not resolve as they should if these keys are missing, each with one of its keys. */
+        public Map<String, String> projectNamesOf(Set<String> missing) {
+            Map<String, String> keysByName = new TreeMap<>();
+            projectNames.forEach((key, name) -> {
+                if (missing.contains(key)) {
+                    keysByName.putIfAbsent(name, key);
+                }
+            });
+            return keysByName;
         }
     }
 
@@ -213,6 +229,7 @@ public final class DnsRecords {
                 return;
             }
             result.keys().put(prefixOf(service, own) + suffix, record);
+            result.projectNames().put(prefixOf(service, own) + suffix, name);
             result.names().add(name);
         }
     }

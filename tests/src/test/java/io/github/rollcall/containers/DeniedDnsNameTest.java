@@ -1,0 +1,100 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.EtcdJson;
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An etcd user who may read the DNS domain, but may write only the names of one service. */
+class DeniedDnsNameTest extends EtcdPresenceScene {
+    private static final String DOMAIN = "/skydns/com/example/";
+
+    private EtcdServer guarded;
+
+    @BeforeEach
+    void limitTheUser() {
+        guarded = closed(EtcdServer.start());
+        guarded.addUser("presence", "right", root + "/", DOMAIN + "api/");
+        JsonObject range = new JsonObject();
+        range.addProperty("permType", "READ");
+        range.addProperty("key", EtcdJson.encode("/"));
+        range.addProperty("range_end", EtcdJson.encode("0"));
+        JsonObject permission = new JsonObject();
+        permission.addProperty("name", "presence");
+        permission.add("perm", range);
+        guarded.ask("auth/role/grant", permission);
+        guarded.enableAuth("root");
+    }
+
+    private String[] options(String service) {
+        container(
+                web,
+                "-p",
+                "80",
+                "--label",
+                "com.docker.compose.project=shop",
+                "--label",
+                "com.docker.compose.service=" + service);
+        return new String[] {
+            "--endpoints", guarded.url().toString(), "--container", web, "--dns", "example.com", "--host-ip", "10.0.1.7"
+        };
+    }
+
+    private String keysInEtcd() {
+        return ToolRunner.command("env", "etcdctl", "--endpoints", guarded.url().toString(), "--user", "presence:right")
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .args("get", "--prefix", "--keys-only", "/")
+                .run()
+                .out();
+    }
+
+    @Test
+    void theContainerIsPublishedAsInTheReleaseWithoutComposeNames() throws Exception {
+        String[] options = options("api");
+        ToolRunner.Run released = closed(Release.V0_3_0
+                .tool("EtcdPresence")
+                .env("DOCKER_HOST", docker().host())
+                .env("ETCDCTL_USER", "presence:right")
+                .args("--root", root)
+                .args(options)
+                .start());
+        released.says("published");
+        String before = keysInEtcd();
+        assertThat(released.signal("TERM").exit()).isZero();
+        assertThat(before).contains(DOMAIN + "api/80/", root + "/" + web + "/80/port");
+
+        InProcess.Run run = closed(etcdPresence(options)
+                .args("--http", "127.0.0.1:0", "--interval", "1s")
+                .env("ETCDCTL_USER", "presence:right")
+                .start());
+
+        run.says(web + ": published");
+        assertThat(keysInEtcd()).isEqualTo(before);
+        assertThat(run.err()).containsOnlyOnce("warning").contains(DOMAIN + "compose/shop/api/");
+        assertThat(run.err().lines().filter(line -> line.startsWith(web + ": published")))
+                .noneMatch(line -> line.contains("compose"));
+        await().until(() -> http(run, "/readyz").statusCode() == 200);
+        assertThat(http(run, "/status.json").body()).contains("api.shop.compose.example.com", "may not write");
+        assertThat(run.signal("TERM").exit()).isZero();
+        assertThat(keysInEtcd()).isBlank();
+    }
+
+    @Test
+    void aDeniedServiceNameStillWithholdsAllKeys() {
+        InProcess.Run run = closed(etcdPresence(options("db"))
+                .env("ETCDCTL_USER", "presence:right")
+                .start());
+
+        run.says("permission denied");
+
+        assertThat(keysInEtcd()).isBlank();
+    }
+}
