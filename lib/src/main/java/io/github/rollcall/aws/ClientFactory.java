@@ -13,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -27,6 +28,9 @@ import software.amazon.awssdk.retries.api.RetryStrategy;
 /** Builds SDK clients with the configured endpoint, proxy, timeout and retries. Instances are immutable. */
 @NullMarked
 final class ClientFactory {
+    /** STS responds with one of these codes and HTTP 400 if it cannot reach the identity provider or fetch its keys. */
+    private static final Set<String> TOKEN_ERRORS = Set.of("IDPCommunicationError", "InvalidIdentityToken");
+
     /** An attempt may take this much longer than the timeout. An instance without CPU credits needs seconds for TLS. */
     private static final Duration OWN_WORK = Duration.ofSeconds(10);
 
@@ -120,9 +124,7 @@ final class ClientFactory {
     private RetryStrategy retryStrategy() {
         return AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(settings.retries() + 1)
-                // STS reports with HTTP 400 that it could not reach the identity provider.
-                .retryOnException(
-                        e -> AwsErrors.isThrottling(e) || AwsErrors.code(e).equals("IDPCommunicationError"))
+                .retryOnException(e -> AwsErrors.isThrottling(e) || TOKEN_ERRORS.contains(AwsErrors.code(e)))
                 .build();
     }
 

@@ -131,9 +131,9 @@ class CredentialsTest extends AwsScene {
     @Test
     void aRejectedWebIdentityIs77() throws IOException {
         write(".aws/config", ROLE + "web_identity_token_file = " + write("token", SECRET));
-        faults.add(new Fault(400, "InvalidIdentityToken"));
+        faults.add(new Fault(400, "IDPRejectedClaim"));
 
-        assertFails(probe(), 77, "InvalidIdentityToken");
+        assertFails(probe(), 77, "IDPRejectedClaim");
     }
 
     @ParameterizedTest
@@ -155,7 +155,7 @@ class CredentialsTest extends AwsScene {
                 "aws_access_key_id =|aws_secret_access_key =; 78; aws_access_key_id is empty",
                 "sso_session = s|sso_account_id = 1|sso_role_name = r; 77; aws configure export-credentials",
                 "credential_process = exit 3; 77; exited with 3",
-                "credential_process = echo " + SECRET + "; 77; did not print JSON",
+                "credential_process = echo " + SECRET + "; 77; printed no JSON",
                 "credential_process = yes; 77; more than 64 KiB"
             })
     void aBrokenProfileIsNeverReplaced(String settings, int exit, String message) throws IOException {
@@ -275,11 +275,35 @@ class CredentialsTest extends AwsScene {
         assertThat(probe().run().err()).contains("cannot assume the role", "came from the instance role;");
     }
 
-    @Test
-    void anUnreachableIdentityProviderIsRetried() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"IDPCommunicationError, 69", "InvalidIdentityToken, 77"})
+    void aLastingErrorAboutTheTokenKeepsItsExitCode(String code, int exit) throws IOException {
         write("token", "jwt");
         write(".aws/config", "[default]|role_arn = " + ARN + "WEB|web_identity_token_file = ~/token");
-        faults.add(new Fault(400, "IDPCommunicationError"));
+        for (int i = 0; i < 10; i++) {
+            faults.add(new Fault(400, code));
+        }
+
+        assertThat(probe("--aws-retries", "1").run().exit()).isEqualTo(exit);
+    }
+
+    @Test
+    void aMalformedExpirationIsNamed() throws IOException {
+        Path output = write("keys", "{\"AccessKeyId\": \"a\", \"SecretAccessKey\": \"b\", \"Expiration\": \"soon\"}");
+        write(".aws/config", "[default]|credential_process = cat " + output);
+
+        Run run = probe().run();
+
+        assertThat(run.exit()).isEqualTo(77);
+        assertThat(run.err()).contains("Expiration").doesNotContain("AccessKeyId", "soon");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IDPCommunicationError", "InvalidIdentityToken"})
+    void aPassingErrorAboutTheTokenIsRetried(String code) throws IOException {
+        write("token", "jwt");
+        write(".aws/config", "[default]|role_arn = " + ARN + "WEB|web_identity_token_file = ~/token");
+        faults.add(new Fault(400, code));
 
         assertCalls(probe(), "AssumeRoleWithWebIdentity", "AssumeRoleWithWebIdentity", ELB + " ASIAWEB");
     }

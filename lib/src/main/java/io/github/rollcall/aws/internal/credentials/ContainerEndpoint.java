@@ -63,8 +63,9 @@ final class ContainerEndpoint {
             boolean isRefusal = status >= 400 && status < 500 && status != 408 && status != 429;
             throw failure(isRefusal ? ExitCode.REFUSED : ExitCode.UNAVAILABLE, "returned HTTP " + status);
         }
-        return ExpiringCredentials.parse(TextFiles.decode(reply.bytes()))
-                .orElseThrow(() -> failure(ExitCode.UNAVAILABLE, "returned a malformed response"));
+        return ExpiringCredentials.parse(
+                TextFiles.decode(reply.bytes()),
+                problem -> failure(ExitCode.UNAVAILABLE, "returned a malformed response: " + problem));
     }
 
     private Optional<String> token() {

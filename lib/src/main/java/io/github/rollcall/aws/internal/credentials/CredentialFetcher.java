@@ -81,9 +81,11 @@ public final class CredentialFetcher {
         if (document.contains("\"AssumeRoleUnauthorizedAccess\"")) {
             throw noInstanceRole(ExitCode.REFUSED, "EC2 may not assume the role " + role + "; check its trust policy");
         }
-        return ExpiringCredentials.parse(document)
-                .orElseThrow(() -> noInstanceRole(
-                        ExitCode.UNAVAILABLE, "the metadata service returned no credentials for the role " + role));
+        return ExpiringCredentials.parse(
+                document,
+                problem -> noInstanceRole(
+                        ExitCode.UNAVAILABLE,
+                        "the metadata service returned no credentials for the role " + role + ": " + problem));
     }
 
     private Optional<String> metadata(String path) {

@@ -76,9 +76,8 @@ final class CredentialProcess {
         if (exit != 0) {
             throw failure(ExitCode.REFUSED, "exited with " + exit + "; run it in a shell to see its error");
         }
-        return ExpiringCredentials.parse(TextFiles.decode(output))
-                .orElseThrow(
-                        () -> failure(ExitCode.REFUSED, "did not print JSON with AccessKeyId and SecretAccessKey"));
+        return ExpiringCredentials.parse(
+                TextFiles.decode(output), problem -> failure(ExitCode.REFUSED, "printed " + problem));
     }
 
     private RollcallException failure(int exit, String what) {

@@ -4,12 +4,14 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -47,34 +49,51 @@ public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
     /**
      * Parses the JSON document of the metadata service, a container endpoint or a credential process.
      *
-     * @return empty if the document is malformed; no reason is given, because it could quote a secret
+     * @param malformed creates the error from a description of the document, which quotes nothing because it could be a secret
      */
-    static Optional<ExpiringCredentials> parse(String json) {
+    static ExpiringCredentials parse(String json, Function<String, RollcallException> malformed) {
+        JsonObject document = object(json);
+        Optional<String> token = field(document, "SessionToken").or(() -> field(document, "Token"));
+        AwsCredentials key = field(document, "AccessKeyId")
+                .flatMap(id -> field(document, "SecretAccessKey").flatMap(secret -> key(id, secret, token)))
+                .orElseThrow(() -> malformed.apply("no JSON with AccessKeyId and SecretAccessKey"));
+        Instant expiry = field(document, "Expiration")
+                .map(text -> time(text)
+                        .orElseThrow(
+                                () -> malformed.apply("an Expiration that is not a time such as 2026-01-31T12:00:00Z")))
+                .orElse(Instant.MAX);
+        return new ExpiringCredentials(key, expiry);
+    }
+
+    private static JsonObject object(String json) {
         try {
-            if (!(JsonParser.parseString(json) instanceof JsonObject document)) {
-                return Optional.empty();
-            }
-            Optional<String> token = field(document, "SessionToken").or(() -> field(document, "Token"));
-            Instant expiry =
-                    field(document, "Expiration").map(ExpiringCredentials::time).orElse(Instant.MAX);
-            return field(document, "AccessKeyId")
-                    .flatMap(id -> field(document, "SecretAccessKey").flatMap(secret -> key(id, secret, token)))
-                    .map(key -> new ExpiringCredentials(key, expiry));
-        } catch (JsonParseException | DateTimeParseException e) {
-            return Optional.empty();
+            return JsonParser.parseString(json) instanceof JsonObject document ? document : new JsonObject();
+        } catch (JsonParseException e) {
+            return new JsonObject();
         }
     }
 
-    private static Instant time(String text) {
-        // The AWS CLI also accepts a zone name for UTC, and spaces between the parts.
+    /** Like the AWS CLI, this accepts both forms of ISO 8601, the format of HTTP, and the output of {@code date -u}. */
+    private static Optional<Instant> time(String text) {
         String iso = text.replaceFirst("(?i) ?(UTC|GMT)$", "")
                 .replaceFirst(" ([+-]\\d)", "$1")
                 .replace(' ', 'T')
+                .replaceFirst("(?i)^(\\d{4})(\\d\\d)(\\d\\d)T", "$1-$2-$3T")
+                .replaceFirst("(?i)T(\\d\\d)(\\d\\d)(\\d\\d)", "T$1:$2:$3")
                 .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
+        return time(iso, DateTimeFormatter.ISO_OFFSET_DATE_TIME)
+                .or(() -> time(iso + "Z", DateTimeFormatter.ISO_OFFSET_DATE_TIME))
+                .or(() -> time(text, DateTimeFormatter.RFC_1123_DATE_TIME))
+                .or(() -> time(
+                        text.replaceAll(" +", " ").replace("UTC", "Z"),
+                        DateTimeFormatter.ofPattern("EEE MMM d HH:mm:ss X uuuu", Locale.US)));
+    }
+
+    private static Optional<Instant> time(String text, DateTimeFormatter format) {
         try {
-            return OffsetDateTime.parse(iso).toInstant();
-        } catch (DateTimeParseException withoutOffset) {
-            return LocalDateTime.parse(iso).toInstant(ZoneOffset.UTC);
+            return Optional.of(OffsetDateTime.parse(text, format).toInstant());
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
         }
     }
 

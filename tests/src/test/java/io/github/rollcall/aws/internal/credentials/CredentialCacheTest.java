@@ -91,13 +91,22 @@ class CredentialCacheTest {
                 "2026-01-01 00:00:00.000 +0000 UTC",
                 "2026-01-01T02:00:00+0200",
                 "2026-01-01T00:00:00Z",
+                "20260101T000000Z",
+                "20260101T020000+0200",
+                "20260101T000000",
+                "2026-01-01t00:00:00z",
+                "2026-01-01T02:00:00+02",
+                "2026-01-01T00:00Z",
+                "Thu, 01 Jan 2026 00:00:00 GMT",
+                "Thu Jan  1 00:00:00 UTC 2026",
                 "2026-01-01T00:00:00"
             })
     void anExpirationIsReadAsTheAwsCliReadsIt(String time) {
         String json = "{\"AccessKeyId\": \"a\", \"SecretAccessKey\": \"b\", \"Expiration\": \"" + time + "\"}";
 
-        assertThat(ExpiringCredentials.parse(json).map(ExpiringCredentials::expiry))
-                .contains(now);
+        assertThat(ExpiringCredentials.parse(json, problem -> new RollcallException(77, problem))
+                        .expiry())
+                .isEqualTo(now);
     }
 
     @Test
