@@ -29,6 +29,8 @@ class PingTest extends JobScene {
     /** The start is reported in the background, so a script that ends at once could overtake that report. */
     private static final String AFTER_START = "until [ -e pinged ]; do sleep 0.1; done; ";
 
+    private static final int NO_RESPONSE = 0;
+
     private record Request(String uri, String body, String authorization) {}
 
     private final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -39,11 +41,15 @@ class PingTest extends JobScene {
     void startServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
+            String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            String login = exchange.getRequestHeaders().getFirst("Authorization");
+            requests.add(new Request(exchange.getRequestURI().toString(), body, login));
+            int status = Objects.requireNonNullElse(statuses.poll(), 200);
+            if (status == NO_RESPONSE) {
+                return;
+            }
             try (exchange) {
-                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                String login = exchange.getRequestHeaders().getFirst("Authorization");
-                requests.add(new Request(exchange.getRequestURI().toString(), body, login));
-                exchange.sendResponseHeaders(Objects.requireNonNullElse(statuses.poll(), 200), -1);
+                exchange.sendResponseHeaders(status, -1);
                 Files.writeString(folder.resolve("pinged"), "");
             }
         });
@@ -137,6 +143,16 @@ class PingTest extends JobScene {
 
         assertThat(run.err()).isEmpty();
         assertThat(signals()).containsExactly("start", "0", "0", "0", "0");
+    }
+
+    @Test
+    void anExitCodeWithoutAResponseIsSentAgain() {
+        statuses.addAll(List.of(200, NO_RESPONSE));
+
+        Run run = job("--ping " + url(), AFTER_START + "true").run();
+
+        assertThat(run.err()).isEmpty();
+        assertThat(signals()).containsExactly("start", "0", "0");
     }
 
     @Test

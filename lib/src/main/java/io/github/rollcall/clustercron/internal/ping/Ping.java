@@ -37,6 +37,8 @@ public final class Ping implements RunListener {
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
     /** How long the report of the end waits for the report of the start, so that they arrive in order. */
     private static final Duration WAIT_FOR_START = Duration.ofSeconds(2);
+    /** How long the report of the end waits for a response before it is sent again. */
+    private static final Duration WAIT_FOR_RESPONSE = Duration.ofSeconds(2);
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(300);
     private static final Duration LONGEST_RETRY_DELAY = Duration.ofMillis(800);
@@ -83,11 +85,30 @@ public final class Ping implements RunListener {
 
     private void reportEnd(RunResult result) {
         try {
-            post(String.valueOf(result.exit()), result.output());
+            postUntilResponse(String.valueOf(result.exit()), result.output());
             endFailure = Optional.empty();
         } catch (RollcallException e) {
             endFailure = Optional.of(String.valueOf(e.getMessage()));
             throw e;
+        }
+    }
+
+    /** Repeats a request that gets no response. The earlier requests stay open, because the service may only be slow. */
+    private void postUntilResponse(String signal, String body) {
+        CompletableFuture<Optional<RollcallException>> outcome = new CompletableFuture<>();
+        do {
+            var unused = inBackground(() -> {
+                try {
+                    post(signal, body);
+                    outcome.complete(Optional.empty());
+                } catch (RollcallException e) {
+                    outcome.complete(Optional.of(e));
+                }
+            });
+        } while (!Waits.completes(outcome, WAIT_FOR_RESPONSE) && !timeLeft().isNegative());
+        Optional<RollcallException> failure = outcome.join();
+        if (failure.isPresent()) {
+            throw failure.get();
         }
     }
 
