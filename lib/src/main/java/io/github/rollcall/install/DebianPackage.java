@@ -1,6 +1,7 @@
 package io.github.rollcall.install;
 
 import io.github.rollcall.install.internal.bundle.PackageContact;
+import io.github.rollcall.install.internal.bundle.RequiredLibc;
 import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,8 +36,7 @@ record DebianPackage(String tool, PackageContact contact) {
             Path folder = Folders.make(usr.resolve(file).getParent());
             Files.createSymbolicLink(usr.resolve(file), folder.relativize(home.resolve(file)));
         }
-        // glibc 2.36, of the machine whose JDK is in it, or of an older one.
-        String libc = Program.run(List.of("getconf", "GNU_LIBC_VERSION")).replaceAll("[^\\d.]", "");
+        String libc = RequiredLibc.version(home);
         Path control = tree.resolve("DEBIAN");
         Map<String, String> values = Map.of(
                 "{TOOL}",

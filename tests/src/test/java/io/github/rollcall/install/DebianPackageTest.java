@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.install.internal.bundle.PackageContact;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,25 @@ class DebianPackageTest {
         assertThat(run("dpkg-deb", "-R", packed.toString(), unpacked.toString()))
                 .isEmpty();
         return unpacked;
+    }
+
+    /** The release is built on a newer system than the oldest one that it supports. */
+    @ParameterizedTest
+    @CsvSource({"GLIBC_2.28, GLIBC_2.3.4, 2.28", "GLIBC_2.9, GLIBC_2.31, 2.31", "GLIBC_ABI_DT_RELR, GLIBC_2.17, 2.36"})
+    void thePackageNeedsTheCLibraryThatItsFilesNeed(String runtime, String inJar, String needed) throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
+        Path lib = Files.createDirectories(folder.resolve("bundle/lib"));
+        Files.writeString(lib.resolve("libjvm.so"), "\177ELF\0GLIBC_2.2.5\0" + runtime + "\0");
+        Files.writeString(lib.resolve("notes"), "\0GLIBC_2.99\0");
+        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(lib.resolve("native.jar")))) {
+            for (String architecture : List.of("x86-64", "aarch64", "loongarch64")) {
+                jar.putNextEntry(new ZipEntry("linux-" + architecture + "/libjnidispatch.so"));
+                String symbol = architecture.equals("loongarch64") ? "GLIBC_2.99" : inJar;
+                jar.write(("\177ELF\0" + symbol + "\0").getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+
+        assertThat(unpacked("lbmanager").resolve("DEBIAN/control")).content().contains("libc6 (>= " + needed + ")");
     }
 
     private static String run(String... command) {
