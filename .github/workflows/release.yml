@@ -15,10 +15,10 @@ jobs:
   bundles:
     strategy:
       matrix:
-        # A bundle needs a C library at least as new as that of the machine that made it.
+        # The version of glibc that a bundle needs depends on the JDK, not on the runner. BundleLibcTest checks Temurin.
         include:
-          - { architecture: amd64, runner: ubuntu-22.04 }
-          - { architecture: arm64, runner: ubuntu-22.04-arm }
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     steps:
       - uses: actions/checkout@v5
@@ -148,10 +148,20 @@ jobs:
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR_ID+$GITHUB_ACTOR@users.noreply.github.com"
           ./jbang publish --git origin
-      - name: Attach the bundles to the release
+      # An immutable release accepts no files after it is published, so it stays a draft until it has all of them.
+      - name: Attach the bundles and publish the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md for the changes."
+          if ! draft=$(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft); then
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md for the changes."
+          elif [ "$draft" = false ]; then
+            # A repeated run finds all files. Otherwise the upload fails if the release is immutable.
+            attached=$(gh release view "$GITHUB_REF_NAME" --json assets --jq '.assets[].name')
+            for file in dist/*; do
+              grep -qxF "${file#dist/}" <<<"$attached" || gh release upload "$GITHUB_REF_NAME" "$file"
+            done
+            exit 0
+          fi
           gh release upload "$GITHUB_REF_NAME" --clobber dist/*
+          gh release edit "$GITHUB_REF_NAME" --draft=false
