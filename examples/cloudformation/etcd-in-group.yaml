@@ -10,7 +10,7 @@ Description: An etcd cluster in an Auto Scaling group, managed by Rollcall's etc
 Parameters:
   ImageId:
     Type: AWS::EC2::Image::Id
-    Description: Debian 12, Ubuntu 24.04, Amazon Linux 2023 or later
+    Description: Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 or later
   InstanceType:
     Type: String
     Default: t3.small
@@ -159,7 +159,8 @@ Resources:
                 # Makes an instance of an Auto Scaling group a member of the group's etcd cluster.
                 # The instance role needs etcd-aws-cluster.json, etcd-backups.json and lifecycle-hooks.json from examples/iam. The security
                 # group must allow ports 2379 and 2380 between the instances. examples/terraform and examples/cloudformation set all of this up.
-                # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023 and later. On Amazon Linux, etcd comes from the SPAL repository.
+                # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 and later. On Amazon Linux, etcd comes from
+                # the SPAL repository, which that version introduced.
                 # Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
                 write_files:
                   - path: /etc/default/etcd-in-group

@@ -22,7 +22,7 @@ variable "name" {
 }
 
 variable "image_id" {
-  description = "Debian 12, Ubuntu 24.04, Amazon Linux 2023 or later, with cloud-init. Publish a bundle for its processor architecture."
+  description = "Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 or later, with cloud-init. Publish a bundle for its processor architecture."
   type        = string
 }
 
