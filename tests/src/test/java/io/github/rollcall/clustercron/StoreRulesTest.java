@@ -316,7 +316,7 @@ class StoreRulesTest {
             assertThat(bucket.requests().stream()
                             .collect(Collectors.groupingBy(Function.identity(), Collectors.counting())))
                     .containsEntry("PUT cron/jobs/report/status", writes)
-                    .containsEntry("GET cron/jobs/report/status", writes);
+                    .containsEntry("GET cron/jobs/report/status", 1L);
         }
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 final class S3Recorder implements JobStore.Recorder {
     private static final int ATTEMPTS_ON_CONFLICT = 20;
 
-    /** Each heartbeat costs two requests, so they are as rare as the limit allows. */
+    /** Each heartbeat costs a request, so they are as rare as the limit allows. */
     private static final Heartbeat HEARTBEAT = new Heartbeat(Heartbeat.LONGEST.dividedBy(2), Heartbeat.LONGEST);
 
     private final StoreObjects objects;
@@ -43,6 +43,9 @@ final class S3Recorder implements JobStore.Recorder {
     private final Log log = Log.of("history");
     /** The runs that have left the history, and whose output must be deleted. */
     private final Set<String> dropped = new HashSet<>();
+
+    /** The document as this run wrote it. It saves a read, because the next write is conditional and fails if it is outdated. */
+    private Optional<S3Bucket.Text> written = Optional.empty();
 
     private Instant lostAt;
     private boolean isStartRecorded;
@@ -101,7 +104,8 @@ final class S3Recorder implements JobStore.Recorder {
     /** Updates the job's document. Returns false if the history does not list the run afterwards. */
     private boolean write(RunEntry entry) {
         for (int attempt = 0; attempt < ATTEMPTS_ON_CONFLICT; attempt++) {
-            Optional<S3Bucket.Text> stored = objects.read(key);
+            Optional<S3Bucket.Text> stored = written.or(() -> objects.read(key));
+            written = Optional.empty();
             if (isStartRecorded && stored.isEmpty()) {
                 // The job was forgotten during the run.
                 return false;
@@ -120,8 +124,8 @@ final class S3Recorder implements JobStore.Recorder {
                     .forEach(old -> dropped.add(old.id()));
             isFirstRunOfDay |=
                     readable.isEmpty() || !dayOf(before.status().latest()).equals(dayOf(started));
-            String text = StoredJson.write(after);
-            if (stored.isPresent() ? objects.replace(key, text, stored.get()) : objects.create(key, text)) {
+            written = objects.update(key, StoredJson.write(after), stored);
+            if (written.isPresent()) {
                 return after.entry(entry.id()).isPresent();
             }
         }

@@ -48,12 +48,24 @@ final class StoreObjects {
 
     /** Creates an object. Returns false if it exists, which may be the effect of this very request. */
     boolean create(String key, String text) {
-        return isApplied(key, request("write", key, () -> bucket.create(key, text)));
+        return update(key, text, Optional.empty()).isPresent();
     }
 
-    /** Replaces an object. Returns false if it has changed, which may be the effect of this very request. */
-    boolean replace(String key, String text, S3Bucket.Text expected) {
-        return isApplied(key, request("write", key, () -> bucket.replace(key, text, expected.etag())));
+    /**
+     * Replaces the expected object, or creates the object if none is expected.
+     *
+     * @return the new object, or empty if the object has changed, which may be the effect of this very request
+     */
+    Optional<S3Bucket.Text> update(String key, String text, Optional<S3Bucket.Text> expected) {
+        S3Bucket.Outcome outcome = request(
+                "write",
+                key,
+                () -> expected.isPresent()
+                        ? bucket.replace(key, text, expected.get().etag())
+                        : bucket.create(key, text));
+        return isApplied(key, outcome) && outcome instanceof S3Bucket.Outcome.Applied applied
+                ? Optional.of(new S3Bucket.Text(text, applied.etag()))
+                : Optional.empty();
     }
 
     /** Deletes an object. Returns false if it has changed. */
