@@ -6,6 +6,7 @@ import io.github.rollcall.etcdcluster.internal.observe.PeerTls;
 import io.github.rollcall.etcdcluster.internal.observe.PeerTls.PemPaths;
 import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
 import io.github.rollcall.tool.OptionGroup;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -139,6 +140,11 @@ public final class ClusterOptions extends OptionGroup {
     /** Whether the operator says where etcd has its data. An empty variable does not, and etcd ignores it, too. */
     boolean isDataDirGiven() {
         return dataDir != null && !dataDir.toString().isEmpty();
+    }
+
+    /** Returns true if this host is set up for a member: a data directory is configured, or the default one has a member. */
+    public boolean isMemberHost() {
+        return isDataDirGiven() || Files.exists(DEFAULT_DATA_DIR.resolve("member"));
     }
 
     Path dataDir() {

@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.Prober.Place;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +23,8 @@ final class FormerCluster implements OriginChooser.Surroundings {
     }
 
     @Override
-    public boolean groupExists(String name) {
-        return observer.groups().exists(name);
+    public Requester requester() {
+        return observer.groups().requester();
     }
 
     @Override
@@ -39,8 +40,7 @@ final class FormerCluster implements OriginChooser.Surroundings {
         List<ProbeResult> probes = observer.prober()
                 .probe(outside.stream().map(FormerCluster::place).toList(), null);
         ScalingGroup known = observer.groups().withMembersElsewhere(view.group(), outside, view.urls());
-        boolean wasThisGroup =
-                provenance.group().equals(Provenance.label(view.group().name()));
+        boolean wasThisGroup = provenance.group().mayBe(requester().group());
         for (int i = 0; i < outside.size(); i++) {
             EtcdMember member = outside.get(i);
             Optional<String> evidence = response(member, probes.get(i), clusterId, known);

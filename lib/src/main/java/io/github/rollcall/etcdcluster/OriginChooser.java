@@ -3,13 +3,15 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
 import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
 import io.github.rollcall.etcdcluster.backup.internal.history.History;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
-import io.github.rollcall.etcdcluster.backup.internal.history.Latest;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
+import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.decide.Origin;
 import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
@@ -36,7 +38,7 @@ final class OriginChooser {
 
     /** What exists outside this node's group. */
     interface Surroundings {
-        boolean groupExists(String name);
+        Requester requester();
 
         /** Returns a phrase that names one of the recorded members if it may still be serving the cluster. */
         Optional<String> survivor(ClusterView view, long clusterId, Provenance provenance);
@@ -48,6 +50,7 @@ final class OriginChooser {
     private final Surroundings surroundings;
     private final LongSupplier nanoTime;
     private final DecisionLog log = new DecisionLog("restore");
+    private final DecisionLog copyLog = new DecisionLog("restore");
     private Histories listed = new Histories(List.of(), List.of());
     private Origin current;
     private long validUntil;
@@ -111,17 +114,13 @@ final class OriginChooser {
         if (reader == null || listed.ofCluster(founders.clusterId()).isPresent()) {
             return;
         }
-        String group = Provenance.label(view.group().name());
-        long number = listed.highestNumber() + 1;
-        String retention = listed.ofGroup(group)
-                .or(() -> listed.of(origin.backup()))
-                .map(history -> history.provenance().retention())
-                .orElse("");
+        Instant now = Instant.now();
         Provenance provenance =
-                new Provenance(group, number, number, origin.backup().key(), founders.members(), retention, false);
+                Succession.restored(listed, surroundings.requester().group(), origin.backup(), founders.members(), now);
+        Optional<String> prefix = Optional.of(reader.store().prefix());
         try {
             reader.write(new RestoreRecord(
-                    founders.clusterId(), revision, origin.bump(), origin.attempt(), Instant.now(), provenance));
+                    founders.clusterId(), revision, origin.bump(), origin.attempt(), now, prefix, provenance));
         } catch (RollcallException e) {
             log.warn(
                     "cannot record the restore in the store; take a backup as soon as the cluster serves",
@@ -131,36 +130,34 @@ final class OriginChooser {
 
     private Origin choose(HistoryReader backups, ClusterView view) {
         HistoryStore store = backups.store();
+        BackupResolver resolver = new BackupResolver(listed, store, surroundings.requester(), Instant.now());
         if (choice instanceof RestoreChoice.Named named) {
             Optional<Backup> backup = store.locate(named.key());
             return backup.isEmpty()
                     ? missing(store, named)
-                    : ofStartedFounders(store, view, backup).orElseGet(() -> restoring(backups, view, backup.get()));
+                    : ofStartedFounders(resolver, view, backup)
+                            .orElseGet(() -> restoring(backups, resolver, view, backup.get()));
         }
         if (listed.all().isEmpty()) {
             reportEmpty(store);
             return new Origin.Empty();
         }
         if (choice instanceof RestoreChoice.Latest) {
-            return ofStartedFounders(store, view, Optional.empty())
-                    .orElseGet(() -> restoring(backups, view, latest(store, view)));
+            return ofStartedFounders(resolver, view, Optional.empty())
+                    .orElseGet(() ->
+                            restoring(backups, resolver, view, resolver.latest().orElseThrow()));
         }
         return new Origin.Blocked(
                 "needs --restore",
                 new Decision.Refuse(
-                        "no instance has data, but " + store.url() + " has backups; " + describeLatest(store, view)
+                        "no instance has data, but " + store.url() + " has backups; " + describeLatest(resolver)
                                 + ". On every node, use either --restore latest (or --restore KEY) to restore a backup, or --restore"
                                 + " never to found an empty cluster"));
     }
 
-    private Backup latest(HistoryStore store, ClusterView view) {
-        return Latest.of(listed, store, view.group().name(), surroundings::groupExists)
-                .orElseThrow();
-    }
-
-    private String describeLatest(HistoryStore store, ClusterView view) {
+    private static String describeLatest(BackupResolver resolver) {
         try {
-            return "the newest is " + latest(store, view).describe();
+            return "the newest is " + resolver.latest().orElseThrow().describe();
         } catch (RollcallException e) {
             return String.valueOf(e.getMessage());
         }
@@ -178,10 +175,10 @@ final class OriginChooser {
         }
     }
 
-    private Optional<Origin> ofStartedFounders(HistoryStore store, ClusterView view, Optional<Backup> named) {
+    private Optional<Origin> ofStartedFounders(BackupResolver resolver, ClusterView view, Optional<Backup> named) {
         RestorePlans plans = new RestorePlans(listed, view.token());
         return view.unstartedLists().stream()
-                .flatMap(founders -> plans.ofStarted(founders, named, store::locate).stream())
+                .flatMap(founders -> plans.ofStarted(founders, named, resolver::parentOf).stream())
                 .findFirst()
                 // With another etcd version, this node must not reach the same token.
                 .map(origin -> (bump.applyAsLong(origin.backup()) > 0) == (origin.bump() > 0)
@@ -189,11 +186,11 @@ final class OriginChooser {
                         : plan(view, origin.backup()));
     }
 
-    private Origin restoring(HistoryReader backups, ClusterView view, Backup backup) {
-        Optional<String> survivor = surroundings.survivor(view, backup.clusterId(), backups.provenance(backup));
-        // A later cluster can have replaced the backup's members, or the cluster that the backup comes from.
-        for (History history :
-                listed.successorsOf(backup, Provenance.label(view.group().name()))) {
+    private Origin restoring(HistoryReader backups, BackupResolver resolver, ClusterView view, Backup backup) {
+        Provenance source = backups.provenance(backup);
+        boolean isCopy = resolver.isCopy(backup, source);
+        Optional<String> survivor = isCopy ? Optional.empty() : surroundings.survivor(view, backup.clusterId(), source);
+        for (History history : resolver.supersededBy(backup)) {
             survivor = survivor.or(() -> surroundings.survivor(view, history.clusterId(), history.provenance()));
         }
         if (survivor.isPresent()) {
@@ -201,8 +198,17 @@ final class OriginChooser {
                     "has found a member of the old cluster outside the group",
                     new Decision.Wait(
                             "nothing is restored, because the member " + survivor.get() + " outside this group; a"
-                                    + " restore would create a second cluster. Attach that instance to the group, or stop its etcd if"
-                                    + " its data is obsolete"));
+                                    + " restore would create a second cluster. Attach that instance to the group, or, if its data is"
+                                    + " obsolete, stop or terminate the instance"));
+        }
+        if (source.group().isKnown()
+                && (isCopy
+                        || source.group()
+                                .isElsewhereThan(surroundings.requester().group()))) {
+            copyLog.warn(
+                    "restoring a copy of another group's data",
+                    backup.key() + " belongs to " + source.group().describe()
+                            + ", which may still be running; each group needs its own prefix and its own clients");
         }
         return plan(view, backup);
     }

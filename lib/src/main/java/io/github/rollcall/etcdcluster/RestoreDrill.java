@@ -5,6 +5,7 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
+import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -60,6 +62,7 @@ public final class RestoreDrill {
     private final BackupService backups;
     private final Path folder;
     private final ClusterOptions cluster;
+    private final Supplier<Optional<String>> group;
     private final Attempts attempts;
     private final Log log = Log.of("verify");
 
@@ -74,6 +77,22 @@ public final class RestoreDrill {
      */
     public RestoreDrill(
             BackupService backups, Path folder, ClusterOptions cluster, Duration patience, Shutdown shutdown) {
+        this(backups, folder, cluster, () -> Optional.ofNullable(cluster.group()), patience, shutdown);
+    }
+
+    /**
+     * Creates a drill for a group that {@code --asg} need not name.
+     *
+     * @param group looks up the group that would restore {@code latest}
+     */
+    public RestoreDrill(
+            BackupService backups,
+            Path folder,
+            ClusterOptions cluster,
+            Supplier<Optional<String>> group,
+            Duration patience,
+            Shutdown shutdown) {
+        this.group = group;
         this.backups = backups;
         this.folder = folder;
         this.cluster = cluster;
@@ -114,7 +133,15 @@ public final class RestoreDrill {
     }
 
     private Backup resolve(String choice) {
-        return backups.resolve(choice, Optional.ofNullable(cluster.group()));
+        if (!choice.equals(BackupResolver.LATEST)) {
+            return backups.resolve(choice, Optional.empty());
+        }
+        Optional<String> name = group.get();
+        Backup backup = backups.resolve(choice, name);
+        if (name.isEmpty()) {
+            log.info("not tested: whether a particular group may restore this backup; to test that, add --asg");
+        }
+        return backup;
     }
 
     private static RestoreCommand commandFor(Backup backup, InstalledEtcd installed) {

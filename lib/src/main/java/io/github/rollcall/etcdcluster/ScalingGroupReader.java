@@ -3,6 +3,9 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
@@ -47,6 +50,7 @@ public final class ScalingGroupReader {
     private final Map<String, InstanceTypeInfo> instanceTypes = new HashMap<>();
 
     private String name;
+    private String arn;
     private ScalingGroup last;
     private long lastAt;
 
@@ -83,6 +87,7 @@ public final class ScalingGroupReader {
             name = ownGroup();
         }
         AutoScalingGroup found = describe();
+        arn = found.autoScalingGroupARN();
         List<String> ids = found.instances().stream().map(i -> i.instanceId()).toList();
         Map<String, GroupInstance> known = instances("instance-id", ids);
         List<GroupInstance> all = new ArrayList<>();
@@ -137,13 +142,9 @@ public final class ScalingGroupReader {
         return found.get(0);
     }
 
-    /** Returns true if a group with this name exists and is not being deleted. */
-    boolean exists(String group) {
-        return AwsErrors.translate(() -> scaling.get()
-                        .describeAutoScalingGroups(r -> r.autoScalingGroupNames(group))
-                        .autoScalingGroups())
-                .stream()
-                .anyMatch(found -> found.status() == null);
+    /** Returns the group as a requester of a backup. Its region and account are known once it has been read. */
+    Requester requester() {
+        return new Requester(GroupId.of(name(), arn), other -> GroupFinder.exists(scaling.get(), other));
     }
 
     private String ownGroup() {

@@ -10,7 +10,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
-import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
 import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.decide.Origin;
@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How founders choose a backup and agree on it. */
@@ -198,7 +197,12 @@ class RestoreRulesTest extends ClusterScene {
     }
 
     private OriginChooser chooser() {
-        return new OriginChooser(new Listing(), RestoreChoice.of(restore), backup -> BUMP, new NothingOutside(), clock);
+        return new OriginChooser(
+                new Listing(),
+                RestoreChoice.of(restore),
+                backup -> BUMP,
+                new LoneFounder.NothingOutside(Requester.NO_GROUP),
+                clock);
     }
 
     private void othersOffer(String token) {
@@ -213,18 +217,6 @@ class RestoreRulesTest extends ClusterScene {
 
     static Backup backup(String digest) {
         return new Backup("etcd/" + digest + ".db", Instant.EPOCH, 7, 42, "3.5.16", digest, 20_512);
-    }
-
-    private static final class NothingOutside implements OriginChooser.Surroundings {
-        @Override
-        public boolean groupExists(String name) {
-            return false;
-        }
-
-        @Override
-        public Optional<String> survivor(ClusterView view, long clusterId, Provenance provenance) {
-            return Optional.empty();
-        }
     }
 
     /** A store that can only be listed. */

@@ -56,8 +56,9 @@ public record Backup(
      * members without a quorum take their final backups at the same time, and a member that is behind can be the last to start.
      * In that case, the result is the highest revision among the recent backups of the same cluster.
      *
-     * <p>This method sees only the names. {@link BackupService#resolve} also considers where each backup comes from.
+     * @deprecated This method sees only the names, so it can return another cluster's data. Use {@link BackupService#resolve}.
      */
+    @Deprecated(since = "0.5.0")
     public static Optional<Backup> latest(List<Backup> backups) {
         return backups.stream().min(NEWEST_FIRST).map(newest -> newest.mostAdvancedOf(backups));
     }

@@ -8,7 +8,7 @@ import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.internal.command.Attempts;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
-import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
+import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
@@ -138,7 +138,7 @@ public final class BackupOptions extends OptionGroup {
      * @return the service
      */
     public BackupService service(BackupStore store, EtcdOptions etcd) {
-        return new BackupService(snapshots(etcd), store, retention(), members -> Succession.Group.UNKNOWN);
+        return new BackupService(snapshots(etcd), store, retention(), Groups.UNKNOWN);
     }
 
     /**

@@ -3,11 +3,14 @@ package io.github.rollcall.etcdcluster.backup;
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
+import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
 import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
 import io.github.rollcall.etcdcluster.backup.internal.history.History;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
-import io.github.rollcall.etcdcluster.backup.internal.history.Latest;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.RecordedPolicy;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Group;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Source;
@@ -20,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,22 +37,30 @@ public final class BackupService {
      * @param backups the usable backups since the cluster was founded or restored, newest first
      * @param isPolicyRecorded false if the next backup would record another retention policy
      * @param recordedMembers the members that a restore would look for, or an empty list if the store names none
+     * @param policy the retention policy in force, as it is recorded
+     * @param policySource a phrase that says where the policy comes from
      */
-    public record Coverage(List<Backup> backups, boolean isPolicyRecorded, List<EtcdMember> recordedMembers) {}
+    public record Coverage(
+            List<Backup> backups,
+            boolean isPolicyRecorded,
+            List<EtcdMember> recordedMembers,
+            String policy,
+            String policySource) {
+        /** Creates a coverage that does not name the retention policy. */
+        public Coverage(List<Backup> backups, boolean isPolicyRecorded, List<EtcdMember> recordedMembers) {
+            this(backups, isPolicyRecorded, recordedMembers, "", "");
+        }
+    }
 
     private final SnapshotTaker snapshots;
     private final BackupStore store;
     private final RetentionRule retention;
-    private final Function<List<EtcdMember>, Group> groups;
+    private final Groups groups;
     private final HistoryReader reader;
     private final Pruner pruner;
     private final Log log = Log.of("backup");
 
-    BackupService(
-            SnapshotTaker snapshots,
-            BackupStore store,
-            RetentionRule retention,
-            Function<List<EtcdMember>, Group> groups) {
+    BackupService(SnapshotTaker snapshots, BackupStore store, RetentionRule retention, Groups groups) {
         this.snapshots = snapshots;
         this.store = store;
         this.retention = retention;
@@ -60,12 +70,11 @@ public final class BackupService {
     }
 
     /**
-     * Returns a service for a single backup. Unless a {@code --keep-} option is given, it records no retention policy, and it
-     * deletes backups of version 0.3.0 only under a policy that another run has recorded.
+     * Returns a service for a single backup, which cannot make {@code --watch} keep less. Unless a {@code --keep-} option is given, it
+     * records no retention policy, and it deletes backups of version 0.3.0 only under a policy that another run has recorded.
      */
     public BackupService forOneRun() {
-        boolean isGiven = retention instanceof RetentionRule.Given;
-        return isGiven ? this : new BackupService(snapshots, store, new RetentionRule.RecordedOnly(), groups);
+        return new BackupService(snapshots, store, retention.forOneRun(), groups);
     }
 
     /** Returns the store that receives the backups. */
@@ -77,16 +86,29 @@ public final class BackupService {
      * Finds a backup as {@code --restore} does.
      *
      * @param choice {@code latest}, or the key of a backup or of a file from {@code etcdctl snapshot save}
-     * @param group the Auto Scaling group whose history {@code latest} prefers
+     * @param group the Auto Scaling group that would restore the backup
      * @return the backup
-     * @throws RollcallException with exit code 78 if there is no such backup, or if {@code latest} is ambiguous
+     * @throws RollcallException with exit code 78 if there is no such backup, or if {@code latest} is refused
      */
     public Backup resolve(String choice, Optional<String> group) {
-        Optional<Backup> found = choice.equals("latest")
-                ? Latest.of(reader.read(), reader.store(), group.orElse(""), other -> false)
+        Optional<Backup> found = choice.equals(BackupResolver.LATEST)
+                ? latest(group)
                 : reader.store().locate(choice);
         return found.orElseThrow(() -> new RollcallException(
                 ExitCode.CONFIG, "there is no backup '" + choice + "' in " + store.url() + "; see --list-backups"));
+    }
+
+    /**
+     * Finds the backup that {@code --restore latest} would restore.
+     *
+     * @param group the Auto Scaling group that would restore it
+     * @return empty if the group would found an empty cluster
+     * @throws RollcallException with exit code 78 if the operator has to choose
+     */
+    public Optional<Backup> latest(Optional<String> group) {
+        Histories stored = reader.read();
+        Requester requester = group.map(groups::requester).orElse(Requester.NO_GROUP);
+        return new BackupResolver(stored, reader.store(), requester, Instant.now()).latest();
     }
 
     /**
@@ -168,15 +190,19 @@ public final class BackupService {
         Histories stored = reader.read();
         EtcdMaintenance.Report report = snapshots.inspect(List.of(member));
         Source source = new Source(report.clusterId(), report.revision(), members, true);
-        Optional<History> history = Succession.continued(stored, source, () -> groups.apply(members));
-        String recorded = history.map(found -> found.provenance().retention()).orElse("");
+        Optional<History> history = Succession.continued(stored, source, () -> groups.of(members));
+        RecordedPolicy recorded =
+                history.map(found -> found.provenance().retention()).orElse(RecordedPolicy.NONE);
+        RecordedPolicy policy = retention.policy(recorded);
         return new Coverage(
                 history.stream()
                         .flatMap(found -> found.backups().stream())
                         .sorted(History.DATA_ORDER.reversed())
                         .toList(),
-                retention.policy(recorded).equals(recorded),
-                history.map(found -> found.provenance().members()).orElse(List.of()));
+                policy.equals(recorded),
+                history.map(found -> found.provenance().members()).orElse(List.of()),
+                policy.current(),
+                retention.source(recorded));
     }
 
     /**
@@ -280,7 +306,7 @@ public final class BackupService {
                         "this backup is from a member with a CORRUPT alarm; --restore latest does not use it, and no older"
                                 + " backup is deleted");
             }
-            stored.ifPresent(histories -> Succession.strangers(histories, provenance, backup.clusterId())
+            stored.ifPresent(histories -> Succession.strangers(histories, backup, provenance)
                     .forEach(other -> log.warn("another cluster's backups are in " + store.url() + ": "
                             + other.describe() + "; use one prefix per group")));
             return backup;
@@ -289,17 +315,18 @@ public final class BackupService {
 
     private Provenance provenance(Snapshot snapshot, Optional<Histories> stored) {
         Snapshot.Origin origin = snapshot.origin();
-        Group group = groups.apply(origin.members());
+        Group group = groups.of(origin.members());
         boolean isSuspect = isCorrupt(snapshot, origin.memberId());
         if (stored.isEmpty()) {
-            return new Provenance(group.label(), Provenance.UNNUMBERED, 0, "", origin.members(), "", isSuspect);
+            return Provenance.unnumbered(group.id(), origin.members(), isSuspect);
         }
         boolean hasQuorum = origin.quorum() == Snapshot.Quorum.CONFIRMED;
         Source source = new Source(origin.clusterId(), origin.revision(), origin.members(), hasQuorum);
-        Provenance next = Succession.next(stored.get(), source, group, isSuspect);
-        String policy = retention.policy(next.retention());
-        if (!next.retention().isEmpty() && !policy.equals(next.retention())) {
-            log.info("recording a new retention policy", "policy", policy, "previous", next.retention());
+        Provenance next = Succession.next(stored.get(), source, group, origin.time(), isSuspect);
+        RecordedPolicy policy = retention.policy(next.retention());
+        String previous = next.retention().current();
+        if (!previous.isEmpty() && !policy.current().equals(previous)) {
+            log.info("recording a new retention policy", "policy", policy.current(), "previous", previous);
         }
         return next.withRetention(policy);
     }

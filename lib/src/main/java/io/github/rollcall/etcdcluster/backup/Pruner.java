@@ -23,7 +23,7 @@ final class Pruner {
 
     /** Deletes what a verified backup makes unnecessary. Nothing is deleted unless the store lists that backup as usable. */
     void prune(Backup verified) {
-        if (rule.equals(new RetentionRule.Given(Retention.KEEP_ALL))) {
+        if (rule.keepsAll()) {
             return;
         }
         Histories store = reader.read();
@@ -41,7 +41,7 @@ final class Pruner {
 
     /** Returns the backups of a history that expire when a new backup is added to it. */
     List<Backup> expired(Histories store, History history, Backup newest) {
-        String policy = rule.policy(history.provenance().retention());
+        String policy = rule.policy(history.provenance().retention()).current();
         List<Backup> expired = (policy.isEmpty() ? Retention.DEFAULT : Retention.parse(policy))
                 .expired(store, history, newest).stream()
                         .filter(backup -> mayBelongTo(history, backup))

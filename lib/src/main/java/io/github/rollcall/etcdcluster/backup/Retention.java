@@ -44,6 +44,18 @@ record Retention(int last, int hourly, int daily, int weekly) {
                 Integer.parseInt(rules.group(4)));
     }
 
+    /** Returns a policy that keeps every backup that this policy or the other one keeps. */
+    Retention atLeast(Retention other) {
+        if (equals(KEEP_ALL) || other.equals(KEEP_ALL)) {
+            return KEEP_ALL;
+        }
+        return new Retention(
+                Math.max(last, other.last),
+                Math.max(hourly, other.hourly),
+                Math.max(daily, other.daily),
+                Math.max(weekly, other.weekly));
+    }
+
     /** Returns the policy as it is recorded in the store. */
     String text() {
         return equals(KEEP_ALL)
@@ -78,7 +90,7 @@ record Retention(int last, int hourly, int daily, int weekly) {
             kept.add(newestFirst.get(newestFirst.size() - 1));
         }
         return older.stream()
-                .filter(backup -> !kept.contains(backup))
+                .filter(backup -> !kept.contains(backup) && !store.isOnlyDataOfAHistory(backup))
                 .sorted(History.DATA_ORDER)
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RetryPolicies;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +50,7 @@ final class BackupSchedule {
     private Optional<Long> takenAt = Optional.empty();
 
     private boolean isPolicyRecorded = true;
+    private volatile Optional<String> policy = Optional.empty();
 
     /** The peer URLs of the members that the store names. */
     private Set<String> recordedPeers = Set.of();
@@ -118,6 +120,11 @@ final class BackupSchedule {
                 .orElse(stored.isPresent() ? Double.POSITIVE_INFINITY : Double.NaN);
     }
 
+    /** Returns the retention policy in force and its source, or empty before the store was listed. */
+    Optional<String> policy() {
+        return policy;
+    }
+
     Duration interval() {
         return interval;
     }
@@ -169,10 +176,20 @@ final class BackupSchedule {
             stored = Optional.of(coverage.backups());
             isPolicyRecorded = coverage.isPolicyRecorded();
             recordedPeers = peersOf(coverage.recordedMembers());
+            notePolicy(coverage);
         } else {
             stored = Optional.of(backups.store().list());
         }
         listedAt = System.nanoTime();
+    }
+
+    private void notePolicy(BackupService.Coverage coverage) {
+        Optional<String> now = Optional.of(coverage.policy() + ", from " + coverage.policySource());
+        if (!now.equals(policy)) {
+            Log.of("backup")
+                    .info("retention policy in force", "policy", coverage.policy(), "source", coverage.policySource());
+        }
+        policy = now;
     }
 
     /** A failed listing does not prevent a backup. */

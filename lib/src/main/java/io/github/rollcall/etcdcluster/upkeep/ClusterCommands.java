@@ -12,9 +12,13 @@ import io.github.rollcall.etcdcluster.backup.BackupCommands;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
@@ -91,6 +95,23 @@ public final class ClusterCommands {
     /** Returns the command {@code --verify-backup}. */
     public RestoreDrill drill(BackupStore store, Shutdown shutdown) {
         return new RestoreDrill(
-                backups.service(store, etcd), backups.temporaryDirectory(), cluster, patience, shutdown);
+                backupService(store), backups.temporaryDirectory(), cluster, this::restoringGroup, patience, shutdown);
+    }
+
+    /**
+     * Returns the group for which a command that observes no group chooses the latest backup: the value of {@code --asg}, or else the
+     * group of a member's host. The group of any other host, such as a bastion, never restores a backup.
+     */
+    Optional<String> restoringGroup() {
+        if (cluster.group() != null || !cluster.isMemberHost()) {
+            return Optional.ofNullable(cluster.group());
+        }
+        try {
+            return new GroupFinder(clients, Optional.empty())
+                    .ofInstance(identity.instance().id());
+        } catch (RollcallException e) {
+            Log.of("backup").info("cannot look up this instance's Auto Scaling group: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 }

@@ -56,8 +56,6 @@ public final class SetUpCheck {
     /** A backup is reported as old after this time, unless {@code --backup-every} says how often it is taken. */
     private static final Duration OLD = Duration.ofHours(25);
 
-    private static final String LATEST = "latest";
-
     private final CheckOptions options;
     private final ClusterCommands commands;
     private final ClusterOptions cluster;
@@ -131,8 +129,7 @@ public final class SetUpCheck {
         return Checklist.run(options, list -> {
             Fact<List<Backup>> listed =
                     new StoreChecks(store.orElseThrow()).addTo(list, AwsChecks.account(list, clients), Use.READ);
-            list.add("newest backup", listed, all -> newest(all.stream().findFirst(), OLD)
-                    .orWarning("it cannot be restored"));
+            list.add("newest backup", listed, all -> latestOrWarning(Optional.empty(), OLD));
         });
     }
 
@@ -145,8 +142,8 @@ public final class SetUpCheck {
         return Checklist.run(options, list -> {
             Fact<List<Backup>> listed =
                     new StoreChecks(store.orElseThrow()).addTo(list, AwsChecks.account(list, clients), Use.READ);
-            Fact<Backup> backup = list.find(
-                    "backup", listed, all -> resolve(choice, Optional.ofNullable(cluster.group())), SetUpCheck::named);
+            Fact<Backup> backup =
+                    list.find("backup", listed, all -> resolve(choice, commands.restoringGroup()), SetUpCheck::named);
             list.add(
                     "etcd command",
                     () -> programs.etcd(
@@ -249,7 +246,7 @@ public final class SetUpCheck {
                 : list.find(
                         "newest backup",
                         listed.and(nameOf(group), Listing::new),
-                        this::latest,
+                        listing -> latest(listing.group()),
                         found -> newest(found, OLD));
         if (!restore.needsStore()) {
             list.report(
@@ -327,13 +324,15 @@ public final class SetUpCheck {
         list.add("temporary folder", () -> DiskCheck.temporaryFolder(backups.temporaryDirectory()));
         Fact<List<Backup>> listed = new StoreChecks(store.orElseThrow())
                 .addTo(list, aws, backups.keepsAll() ? Use.UPLOAD : Use.UPLOAD_AND_DELETE);
-        list.add("newest backup", listed.and(group, Listing::new), listing -> {
-            try {
-                return newest(latest(listing), old).orWarning("--restore latest would fail");
-            } catch (RollcallException e) {
-                return Finding.failed(e).orWarning("--restore latest would fail");
-            }
-        });
+        list.add("newest backup", listed.and(group, Listing::new), listing -> latestOrWarning(listing.group(), old));
+    }
+
+    private Finding latestOrWarning(Optional<String> group, Duration old) {
+        try {
+            return newest(latest(group), old).orWarning("--restore latest would fail");
+        } catch (RollcallException e) {
+            return Finding.failed(e).orWarning("--restore latest would fail");
+        }
     }
 
     private static Finding named(Backup backup) {
@@ -344,12 +343,12 @@ public final class SetUpCheck {
         return backup.flatMap(BackupSize::problem).orElseGet(() -> BackupAge.of(backup, old, Instant.now()));
     }
 
-    private Optional<Backup> latest(Listing listing) {
-        return listing.backups().isEmpty() ? Optional.empty() : Optional.of(resolve(LATEST, listing.group()));
+    private Optional<Backup> latest(Optional<String> group) {
+        return commands.backupService(store.orElseThrow()).latest(group.or(commands::restoringGroup));
     }
 
     private Backup resolve(String choice, Optional<String> group) {
-        return backups.service(store.orElseThrow(), etcd).resolve(choice, group);
+        return commands.backupService(store.orElseThrow()).resolve(choice, group);
     }
 
     private static Fact<Optional<String>> nameOf(Fact<GroupChecks> group) {

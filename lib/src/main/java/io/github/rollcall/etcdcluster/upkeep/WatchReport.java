@@ -178,7 +178,10 @@ final class WatchReport implements Monitored {
         return subject(
                 "backups",
                 isRecent ? Level.OK : Level.WARNING,
-                newest.map(backup -> "newest: " + backup.describe()).orElse("no backup of this cluster is known"),
+                newest.map(backup -> "newest: " + backup.describe()).orElse("no backup of this cluster is known")
+                        + schedule.policy()
+                                .map(policy -> "; retention: " + policy)
+                                .orElse(""),
                 List.of());
     }
 

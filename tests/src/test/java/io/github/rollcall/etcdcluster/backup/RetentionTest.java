@@ -6,9 +6,11 @@ import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
 import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
+import io.github.rollcall.etcdcluster.backup.internal.history.RecordedPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests which backups the retention rules delete. */
@@ -92,7 +94,7 @@ class RetentionTest {
 
     @Test
     void aWrongClockNeitherProtectsOldDataNorExpiresNewData() {
-        Provenance provenance = new Provenance("prod", 1, 1, "", List.of(), "", false);
+        Provenance provenance = Provenance.of(Map.of("rollcall-history", "1"));
         store.add(MONDAY.plusSeconds(9000), 1, 5, provenance);
         Backup newest = store.add(MONDAY, 1, 6, provenance);
 
@@ -106,6 +108,41 @@ class RetentionTest {
         assertThat(Retention.parse(DEFAULTS.text())).isEqualTo(DEFAULTS);
         assertThat(Retention.parse(DEFAULTS.text() + ",monthly=12")).isEqualTo(Retention.KEEP_ALL);
         assertThat(Retention.parse("last=0,hourly=0,daily=0,weekly=0")).isEqualTo(Retention.KEEP_ALL);
+    }
+
+    @Test
+    void aSingleRunMakesTheDaemonKeepMoreButNeverLess() {
+        RetentionRule watch = new RetentionRule.RecordedOrDefault();
+        Retention many = new Retention(100, 0, 0, 0);
+        RecordedPolicy ofDefaults = watch.policy(RecordedPolicy.NONE);
+        RecordedPolicy ofMany = new RetentionRule.Given(many).policy(ofDefaults);
+
+        for (RecordedPolicy before :
+                List.of(RecordedPolicy.NONE, ofDefaults, new RecordedPolicy(ONLY_NEWEST.text(), ""))) {
+            assertThat(watch.policy(byHand(ONLY_NEWEST, before))).isEqualTo(ofDefaults);
+        }
+        assertThat(watch.policy(byHand(ONLY_NEWEST, ofMany))).isEqualTo(ofMany);
+        assertThat(watch.policy(byHand(many, ofDefaults)).current()).isEqualTo("last=100,hourly=24,daily=7,weekly=4");
+
+        RecordedPolicy raised = watch.policy(byHand(Retention.KEEP_ALL, ofDefaults));
+        assertThat(raised.current()).isEqualTo("all");
+        assertThat(watch.source(raised)).contains("--backup");
+        assertThat(watch.policy(byHand(DEFAULTS, raised))).isEqualTo(ofDefaults);
+    }
+
+    @Test
+    void aPolicyOfVersion040CountsOnlyIfItKeepsMore() {
+        RetentionRule watch = new RetentionRule.RecordedOrDefault();
+
+        assertThat(watch.policy(new RecordedPolicy(ONLY_NEWEST.text(), "")).current())
+                .isEqualTo(DEFAULTS.text());
+        assertThat(watch.policy(byHand(ONLY_NEWEST, new RecordedPolicy("all", "")))
+                        .current())
+                .isEqualTo("all");
+    }
+
+    private static RecordedPolicy byHand(Retention retention, RecordedPolicy recorded) {
+        return new RetentionRule.Given(retention).forOneRun().policy(recorded);
     }
 
     private Backup add(Retention retention, long cluster, long minute, long revision) {

@@ -72,15 +72,13 @@ public final class RestorePlans {
      * has changed since.
      *
      * @param named the backup that {@code --restore} names, or empty if any backup is acceptable
-     * @param find looks up a backup by its key
+     * @param find looks up the backup that a history was restored from
      */
     public Optional<Origin.FromBackup> ofStarted(
-            EtcdMembership founders, Optional<Backup> named, Function<String, Optional<Backup>> find) {
+            EtcdMembership founders, Optional<Backup> named, Function<History, Optional<Backup>> find) {
         Optional<Origin.FromBackup> recorded = store.ofCluster(founders.clusterId())
-                .flatMap(History::restore)
-                .flatMap(restore -> named.or(
-                                () -> find.apply(restore.provenance().restoredFrom()))
-                        .map(backup -> new Origin.FromBackup(backup, restore.bump(), restore.attempt())));
+                .flatMap(history -> history.restore().flatMap(restore -> named.or(() -> find.apply(history))
+                        .map(backup -> new Origin.FromBackup(backup, restore.bump(), restore.attempt()))));
         Stream<Origin.FromBackup> guessed = named.map(Stream::of)
                 .orElseGet(() -> store.backups().stream().limit(RECENT))
                 .flatMap(this::variants);

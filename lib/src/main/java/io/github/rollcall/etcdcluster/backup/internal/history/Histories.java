@@ -52,9 +52,9 @@ public record Histories(List<History> all, List<String> otherObjects) {
                 .orElse(0L);
     }
 
-    /** Returns the newest history of a group. */
-    public Optional<History> ofGroup(String label) {
-        return newest(history -> !label.isEmpty() && history.group().equals(label));
+    /** Returns the newest history that may belong to a group. */
+    Optional<History> ofGroup(GroupId group) {
+        return newest(history -> history.group().mayBe(group));
     }
 
     /** Returns the newest history with a cluster ID. */
@@ -67,27 +67,25 @@ public record Histories(List<History> all, List<String> otherObjects) {
         return newest(history -> history.has(backup.key()));
     }
 
-    /** Returns the histories that may still be serving if a group restores a backup: the backup's own, and its successors. */
-    public List<History> successorsOf(Backup backup, String label) {
-        Optional<History> own = of(backup);
-        Stream<History> restoredFromIt =
-                own.stream().flatMap(found -> all.stream().filter(found::isReplacedBy));
-        Stream<History> newestOfGroups =
-                Stream.of(label, own.map(History::group).orElse("")).flatMap(group -> ofGroup(group).stream());
-        return Stream.of(own.stream(), restoredFromIt, newestOfGroups)
-                .flatMap(histories -> histories)
-                .distinct()
-                .toList();
+    /** Returns true if a history without backups was restored from this backup, which is therefore its only data. */
+    public boolean isOnlyDataOfAHistory(Backup backup) {
+        return all.stream()
+                .anyMatch(history -> history.backups().isEmpty()
+                        && history.provenance().parentName().equals(backup.name()));
     }
 
-    /** Returns the newest history of each known group, unless another group was restored from it and has taken its place. */
-    public List<History> currentOfEachGroup() {
+    /** Returns the backup with this name, which has no prefix. */
+    Optional<Backup> named(String name) {
         return all.stream()
-                .map(History::group)
-                .distinct()
-                .flatMap(group -> ofGroup(group).stream())
-                .filter(history -> all.stream().noneMatch(history::isReplacedBy))
-                .toList();
+                .flatMap(History::all)
+                .filter(backup -> backup.name().equals(name))
+                .findFirst();
+    }
+
+    /** Returns the listing with a history added or replaced. */
+    Histories with(History history) {
+        Stream<History> others = all.stream().filter(other -> !other.isSameHistoryAs(history));
+        return new Histories(Stream.concat(others, Stream.of(history)).toList(), otherObjects);
     }
 
     Optional<History> newest(Predicate<History> condition) {

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
+import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import java.time.Instant;
 import java.util.Comparator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * @param backups the backups in {@link #DATA_ORDER}, without the suspect ones
  * @param suspects the backups that were taken from a corrupt member
  * @param restore the record of the restore that started the history
- * @param hasUnnumberedStart true if the first backup does not state its history, as after an upgrade from version 0.3.0
+ * @param recordProblem why that record cannot be read, or an empty string
  */
 @NullMarked
 public record History(
@@ -26,7 +27,10 @@ public record History(
         List<Backup> backups,
         List<Backup> suspects,
         Optional<RestoreRecord> restore,
-        boolean hasUnnumberedStart) {
+        String recordProblem) {
+    /** Identifies a numbered history. */
+    record Id(long clusterId, long number) {}
+
     /** Sorts the backups of one history from the oldest data to the newest. */
     public static final Comparator<Backup> DATA_ORDER = Comparator.comparingLong(Backup::revision)
             .thenComparing(Backup::time)
@@ -40,9 +44,13 @@ public record History(
         return provenance.history();
     }
 
-    /** Returns the group's label, or an empty string if the group is not known. */
-    public String group() {
-        return provenance.isNumbered() ? provenance.group() : "";
+    boolean isNumbered() {
+        return provenance.isNumbered();
+    }
+
+    /** Returns the group that the history records. */
+    public GroupId group() {
+        return isNumbered() ? provenance.group() : GroupId.UNKNOWN;
     }
 
     /** Returns the backup with the newest data. */
@@ -64,33 +72,64 @@ public record History(
 
     /** Returns a phrase for a message, which names the group and the newest backup. */
     public String describe() {
-        String owner = group().isEmpty() ? "an unknown group" : "the group " + group();
-        return owner + " has "
+        String cluster = "the cluster " + Long.toHexString(clusterId) + " without a usable backup";
+        return group().describe() + " has "
                 + newest().map(Backup::describe)
-                        .orElse("the cluster " + Long.toHexString(clusterId) + " without a usable backup");
+                        .orElse(recordProblem.isEmpty() ? cluster : cluster + " (" + recordProblem + ")");
     }
 
-    /** Returns true if this history took a backup after the other had started, so that both clusters existed at once. */
+    /** Returns true if this history had a backup after the other had started. */
     boolean outlived(History other) {
-        if (provenance.isNumbered() && other.provenance.isNumbered()) {
-            return provenance.newestSeen() >= other.number();
-        }
-        return lastTime().isAfter(other.firstTime());
+        return (isNumbered() && other.isNumbered())
+                ? provenance.newestSeen() >= other.number()
+                : EarlierReleases.outlived(this, other);
     }
 
-    /** Returns true if the other history was restored from this one, which has taken no backup since. */
-    boolean isReplacedBy(History other) {
-        String parent = other.provenance.restoredFrom();
-        boolean isParent =
-                backups.isEmpty() ? !parent.isEmpty() && parent.equals(provenance.restoredFrom()) : has(parent);
-        return other.number() > number() && isParent && !(provenance.isNumbered() && outlived(other));
+    /** Returns true if the other history started after the last backup of this one. */
+    boolean endedBefore(History other) {
+        return (isNumbered() && other.isNumbered())
+                ? number() < other.number() && !outlived(other)
+                : !equals(other) && EarlierReleases.endedBefore(this, other);
+    }
+
+    boolean isSameHistoryAs(History other) {
+        return clusterId == other.clusterId && number() == other.number();
+    }
+
+    /** Returns true if both histories are of one cluster, whose instances have moved to another group. */
+    boolean isSameClusterAs(History other) {
+        return clusterId == other.clusterId
+                && !group().isElsewhereThan(other.group())
+                && !hasOtherFoundersThan(other.provenance.members());
+    }
+
+    /** A cluster that is founded again at the same addresses has the same IDs, but its members are named after other instances. */
+    boolean hasOtherFoundersThan(List<EtcdMember> members) {
+        List<Boolean> sameNames = provenance.members().stream()
+                .flatMap(before -> members.stream()
+                        .filter(now -> now.id() == before.id()
+                                && !now.name().isEmpty()
+                                && !before.name().isEmpty())
+                        .map(now -> now.name().equals(before.name())))
+                .toList();
+        return !sameNames.isEmpty() && !sameNames.contains(true);
+    }
+
+    /** Returns the start as the next backup records it. */
+    Provenance.Start start(Instant now) {
+        if (backups.isEmpty() && restore.isEmpty()) {
+            return new Provenance.Start(now, false);
+        }
+        return new Provenance.Start(firstTime(), provenance.start().isUpgraded());
     }
 
     /** Members without a quorum can upload late, so their backups count only if there are no others. */
     Instant firstTime() {
-        return Stream.concat(
+        return Stream.of(
                         backups.stream().filter(History::hadQuorum).map(Backup::time),
-                        restore.map(RestoreRecord::time).stream())
+                        restore.map(RestoreRecord::time).stream(),
+                        Stream.of(provenance.start().time()).filter(Instant.MAX::isAfter))
+                .flatMap(times -> times)
                 .min(Comparator.naturalOrder())
                 .orElseGet(this::lastTime);
     }

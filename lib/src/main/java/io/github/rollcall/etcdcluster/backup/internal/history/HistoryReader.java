@@ -4,14 +4,15 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -22,27 +23,24 @@ import org.jspecify.annotations.NullMarked;
  * <p>Reading a provenance costs one request, and a store can have tens of thousands of backups. The backups of each cluster ID are
  * therefore split into runs in which the revision does not go down. If both ends of a run belong to one history, so does the whole
  * run. Otherwise the run is bisected. A wrong clock can place a new history inside a run of an old one, so the most recent uploads
- * are always read.
+ * are always read. What has been read is kept for as long as the object is listed.
  */
 @NullMarked
 public final class HistoryReader {
-    /** Members without a quorum take their final backups within this time of each other. */
-    private static final Duration SIMULTANEOUS = Duration.ofMinutes(5);
-
-    /** The order of uploads corrects the names of unnumbered backups up to this difference. A copied store has a random order. */
-    private static final Duration LARGEST_SKEW = Duration.ofHours(1);
-
     /** How many of the last uploads of each cluster ID are read. The store's clock may count only seconds. */
     private static final int LAST_UPLOADS = 3;
 
-    private static final int MOST_CACHED = 2000;
-
     private final HistoryStore store;
     private final Map<Backup, HistoryStore.Description> descriptions = new ConcurrentHashMap<>();
-    private final Map<String, RestoreRecord> records = new ConcurrentHashMap<>();
+    private final Map<String, RecordState> records = new HashMap<>();
 
-    /** Identifies a numbered history. */
-    private record Id(long clusterId, long number) {}
+    /** The result of reading a record. */
+    private sealed interface RecordState {}
+
+    private record Parsed(RestoreRecord restore) implements RecordState {}
+
+    /** The name of such a record still shows that its history exists. */
+    private record Unreadable(String problem) implements RecordState {}
 
     public HistoryReader(BackupStore store) {
         this.store = HistoryStore.of(store);
@@ -54,36 +52,36 @@ public final class HistoryReader {
 
     /** Lists the store. */
     public synchronized Histories read() {
-        if (descriptions.size() > MOST_CACHED) {
-            descriptions.clear();
-        }
         HistoryStore.Contents contents = store.contents();
+        descriptions.keySet().retainAll(new HashSet<>(contents.backups()));
         describeLastUploads(contents.backups());
-        Map<Id, RestoreRecord> restores = restores(contents.records());
-        Map<Id, List<Backup>> numbered = new HashMap<>();
+        List<List<Backup>> runs = runs(contents.backups());
+        runs.forEach(run -> description(run.get(0)));
+        describeSharedClusterIds(contents.backups());
+        Map<History.Id, RecordState> restores = restores(contents.records());
+        Map<History.Id, List<Backup>> numbered = new HashMap<>();
         restores.keySet().forEach(id -> numbered.put(id, new ArrayList<>()));
         List<History> histories = new ArrayList<>();
-        for (List<Backup> run : runs(contents.backups())) {
+        for (List<Backup> run : runs) {
             long clusterId = run.get(0).clusterId();
             long[] numbers = numbers(run);
             if (numbers[0] == Provenance.UNNUMBERED) {
                 // A cluster that this version restored can have been backed up by version 0.3.0 only.
-                Optional<Id> restored = restores.keySet().stream()
+                Optional<History.Id> restored = restores.keySet().stream()
                         .filter(id -> id.clusterId() == clusterId)
-                        .max(Comparator.comparingLong(Id::number));
+                        .max(Comparator.comparingLong(History.Id::number));
                 if (restored.isEmpty()) {
-                    histories.add(history(clusterId, run, Optional.empty()));
+                    histories.add(history(new History.Id(clusterId, Provenance.UNNUMBERED), run, Optional.empty()));
                     continue;
                 }
                 Arrays.fill(numbers, restored.get().number());
             }
             for (int i = 0; i < numbers.length; i++) {
-                numbered.computeIfAbsent(new Id(clusterId, numbers[i]), id -> new ArrayList<>())
+                numbered.computeIfAbsent(new History.Id(clusterId, numbers[i]), id -> new ArrayList<>())
                         .add(run.get(i));
             }
         }
-        numbered.forEach((id, backups) ->
-                histories.add(history(id.clusterId(), backups, Optional.ofNullable(restores.get(id)))));
+        numbered.forEach((id, backups) -> histories.add(history(id, backups, Optional.ofNullable(restores.get(id)))));
         return new Histories(histories, contents.others());
     }
 
@@ -97,26 +95,50 @@ public final class HistoryReader {
         store.write(restore.name(), restore.toJson());
     }
 
-    /** A damaged record hides which history is the newest, so it is never skipped. */
-    private Map<Id, RestoreRecord> restores(List<String> names) {
-        records.keySet().retainAll(names);
+    private Map<History.Id, RecordState> restores(List<String> names) {
+        records.keySet().retainAll(new HashSet<>(names));
+        Map<History.Id, RecordState> byId = new HashMap<>();
         for (String name : names) {
-            if (!records.containsKey(name)) {
-                store.read(name)
-                        .ifPresent(text -> records.put(
-                                name,
-                                RestoreRecord.parse(text)
-                                        .orElseThrow(() -> new RollcallException(
-                                                ExitCode.CONFIG,
-                                                store.url() + "/" + name
-                                                        + " is not the record of a restore; delete it"))));
+            Optional.ofNullable(records.get(name))
+                    .or(() -> readRecord(name))
+                    .ifPresent(state -> byId.put(RestoreRecord.idOf(name), state));
+        }
+        return byId;
+    }
+
+    /** Returns empty if the record has been deleted since the listing. */
+    private Optional<RecordState> readRecord(String name) {
+        Optional<RecordState> state;
+        try {
+            state = store.read(name).map(text -> RestoreRecord.parse(text)
+                    .<RecordState>map(Parsed::new)
+                    .orElseGet(() -> new Unreadable(store.url() + "/" + name + " is not the record of a restore")));
+        } catch (RollcallException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            state = Optional.of(new Unreadable(String.valueOf(e.getMessage())));
+            if (e.exit() == ExitCode.REFUSED) {
+                // The next listing may have other credentials.
+                return state;
             }
         }
-        Map<Id, RestoreRecord> byId = new HashMap<>();
-        records.values()
-                .forEach(restore -> byId.put(
-                        new Id(restore.clusterId(), restore.provenance().history()), restore));
-        return byId;
+        state.ifPresent(found -> records.put(name, found));
+        return state;
+    }
+
+    /** Clusters in different regions can have the same ID at the same time. Their backups do not form runs, so all are read. */
+    private void describeSharedClusterIds(List<Backup> backups) {
+        Map<Long, GroupId> groups = new HashMap<>();
+        Set<Long> shared = new HashSet<>();
+        descriptions.forEach((backup, description) -> {
+            GroupId group = description.provenance().group();
+            if (group.hasRegion()
+                    && groups.computeIfAbsent(backup.clusterId(), id -> group).isElsewhereThan(group)) {
+                shared.add(backup.clusterId());
+            }
+        });
+        backups.stream().filter(backup -> shared.contains(backup.clusterId())).forEach(this::description);
     }
 
     private void describeLastUploads(List<Backup> inUploadOrder) {
@@ -143,7 +165,7 @@ public final class HistoryReader {
         return runs;
     }
 
-    /** A lower revision normally means that the cluster was created again. Unnumbered backups have two exceptions. */
+    /** A lower revision normally means that the cluster was created again. */
     private boolean continues(Backup earlier, Backup later) {
         if (earlier.clusterId() != later.clusterId()) {
             return false;
@@ -151,14 +173,12 @@ public final class HistoryReader {
         if (later.revision() >= earlier.revision()) {
             return true;
         }
-        if (provenance(later).isNumbered()) {
-            return false;
-        }
-        Duration gap = Duration.between(earlier.time(), later.time());
-        boolean wasBehind = !History.hadQuorum(later) && gap.compareTo(SIMULTANEOUS) <= 0;
-        boolean wasUploadedFirst =
-                description(later).storedAt().isBefore(description(earlier).storedAt());
-        return wasBehind || (wasUploadedFirst && gap.compareTo(LARGEST_SKEW) <= 0);
+        return !provenance(later).isNumbered()
+                && EarlierReleases.isOutOfOrder(
+                        earlier,
+                        description(earlier).storedAt(),
+                        later,
+                        description(later).storedAt());
     }
 
     /** Returns the history number of each backup. An unnumbered backup joins the numbered one before it, or else the one after it. */
@@ -193,7 +213,7 @@ public final class HistoryReader {
         }
     }
 
-    private History history(long clusterId, List<Backup> unsorted, Optional<RestoreRecord> restore) {
+    private History history(History.Id id, List<Backup> unsorted, Optional<RecordState> state) {
         List<Backup> sorted = unsorted.stream().sorted(History.DATA_ORDER).toList();
         // A suspect backup is always named like a backup without a quorum.
         List<Backup> suspects = sorted.stream()
@@ -202,17 +222,21 @@ public final class HistoryReader {
                 .toList();
         List<Backup> usable =
                 sorted.stream().filter(backup -> !suspects.contains(backup)).toList();
+        Optional<RestoreRecord> restore =
+                state.filter(Parsed.class::isInstance).map(found -> ((Parsed) found).restore());
+        String problem = state.filter(Unreadable.class::isInstance)
+                .map(found -> ((Unreadable) found).problem())
+                .orElse("");
         Provenance ofNewest = usable.isEmpty() ? Provenance.NONE : provenance(usable.get(usable.size() - 1));
-        Provenance newest = Stream.concat(suspects.stream(), usable.stream())
-                .filter(descriptions::containsKey)
-                .map(this::provenance)
+        Provenance newest = Stream.concat(
+                        restore.map(RestoreRecord::provenance).stream(),
+                        Stream.concat(suspects.stream(), usable.stream())
+                                .filter(descriptions::containsKey)
+                                .map(this::provenance))
                 .filter(Provenance::isNumbered)
-                .reduce((older, newer) -> newer)
-                .or(() -> restore.map(RestoreRecord::provenance))
-                .orElse(ofNewest);
-        boolean hasUnnumberedStart =
-                !sorted.isEmpty() && !provenance(sorted.get(0)).isNumbered();
-        return new History(clusterId, newest, usable, suspects, restore, hasUnnumberedStart);
+                .reduce((older, newer) -> newer.completedBy(older))
+                .orElseGet(() -> id.number() == Provenance.UNNUMBERED ? ofNewest : Provenance.ofNumber(id.number()));
+        return new History(id.clusterId(), newest, usable, suspects, restore, problem);
     }
 
     private HistoryStore.Description description(Backup backup) {

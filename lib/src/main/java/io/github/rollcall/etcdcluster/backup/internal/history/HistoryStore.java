@@ -35,6 +35,11 @@ public interface HistoryStore extends BackupStore {
         return store instanceof HistoryStore own ? own : new PlainStore(store);
     }
 
+    /** Returns what precedes the name in the key of a backup. */
+    default String prefix() {
+        return "";
+    }
+
     Contents contents();
 
     /** Like {@link #find}, but may also find a snapshot under another name, such as a file from {@code etcdctl snapshot save}. */

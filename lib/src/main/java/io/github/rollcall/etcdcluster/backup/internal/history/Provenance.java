@@ -1,11 +1,12 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.internal.http.HttpUrls;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,70 +19,110 @@ import org.jspecify.annotations.NullMarked;
  * Where a backup comes from. It is stored as the object's user metadata, so that it appears and is deleted together with the
  * backup, and version 0.3.0 ignores it. Immutable.
  *
- * @param group the {@link #label} of the Auto Scaling group, or empty if the group is not known
+ * @param group the Auto Scaling group, as far as it is known
  * @param history the number of the backup's {@link History}, or {@link #UNNUMBERED}
  * @param newestSeen the highest history number that the store had when the backup was taken
+ * @param start how the history began
  * @param restoredFrom the key of the backup that the cluster was restored from, or empty
  * @param members the members that the cluster had
- * @param retention the retention policy in force, or empty if none was recorded
+ * @param retention the retention policies in force
  * @param isSuspect true if a CORRUPT alarm applied to the member that sent the data
  */
 @NullMarked
 public record Provenance(
-        String group,
+        GroupId group,
         long history,
         long newestSeen,
+        Start start,
         String restoredFrom,
         List<EtcdMember> members,
-        String retention,
+        RecordedPolicy retention,
         boolean isSuspect) {
+    /**
+     * How a history began. Each backup repeats this, because retention deletes the first one.
+     *
+     * @param time the time of the first backup or of the restore
+     * @param isUpgraded true if an earlier release started the history
+     */
+    public record Start(Instant time, boolean isUpgraded) {
+        /** What a backup of an earlier release has. Its time is later than any other. */
+        public static final Start UNRECORDED = new Start(Instant.MAX, true);
+    }
+
     /** The history number of a backup from version 0.3.0, or of a backup that was taken while the store could not be listed. */
     public static final long UNNUMBERED = 0;
 
     /** The provenance of an object without this metadata. */
-    public static final Provenance NONE = new Provenance("", UNNUMBERED, 0, "", List.of(), "", false);
+    public static final Provenance NONE = unnumbered(GroupId.UNKNOWN, List.of(), false);
 
     private static final String GROUP = "rollcall-group";
+    private static final String REGION = "rollcall-region";
+    private static final String ACCOUNT = "rollcall-account";
+    private static final String STARTED = "rollcall-started";
+    private static final String UPGRADED = "rollcall-upgraded";
     private static final String HISTORY = "rollcall-history";
     private static final String NEWEST_SEEN = "rollcall-newest-seen";
     static final String RESTORED_FROM = "rollcall-restored-from";
     private static final String MEMBERS = "rollcall-members";
     private static final String RETENTION = "rollcall-retention";
+    private static final String WATCH_RETENTION = "rollcall-watch-retention";
     private static final String SUSPECT = "rollcall-suspect";
 
     /** S3 allows 2 KiB for the names and values of all user metadata. The remainder is for the store's own marker. */
     private static final int MAX_BYTES = 1950;
 
-    private static final int MAX_GROUP_BYTES = 400;
     private static final int MAX_KEY_BYTES = 500;
 
-    /** Returns the name under which a group is recorded. Only a name that would not fit into the metadata is changed. */
-    public static String label(String group) {
-        return encode(group).length() <= MAX_GROUP_BYTES ? group : "sha256:" + Digests.of(group, 32);
+    /** Returns the provenance of a backup that is taken while the store cannot be listed. */
+    public static Provenance unnumbered(GroupId group, List<EtcdMember> members, boolean isSuspect) {
+        return new Provenance(group, UNNUMBERED, 0, Start.UNRECORDED, "", members, RecordedPolicy.NONE, isSuspect);
+    }
+
+    /** Returns the provenance of a history of which only the number is known. */
+    static Provenance ofNumber(long number) {
+        return new Provenance(
+                GroupId.UNKNOWN, number, number, Start.UNRECORDED, "", List.of(), RecordedPolicy.NONE, false);
     }
 
     /** Reads user metadata with names in lower case. A value that is missing or malformed counts as not recorded. */
     public static Provenance of(Map<String, String> metadata) {
         return new Provenance(
-                decode(metadata.getOrDefault(GROUP, "")),
+                new GroupId(
+                        decode(metadata.getOrDefault(GROUP, "")),
+                        decode(metadata.getOrDefault(REGION, "")),
+                        decode(metadata.getOrDefault(ACCOUNT, ""))),
                 number(metadata.getOrDefault(HISTORY, "")),
                 number(metadata.getOrDefault(NEWEST_SEEN, "")),
+                start(metadata),
                 decode(metadata.getOrDefault(RESTORED_FROM, "")),
                 Stream.of(metadata.getOrDefault(MEMBERS, "").split(",", -1))
                         .flatMap(text -> member(text).stream())
                         .toList(),
-                metadata.getOrDefault(RETENTION, ""),
+                new RecordedPolicy(metadata.getOrDefault(RETENTION, ""), metadata.getOrDefault(WATCH_RETENTION, "")),
                 metadata.containsKey(SUSPECT));
     }
 
     /** Returns the user metadata. The last members are left out if it would exceed S3's limit. */
     public Map<String, String> toMetadata() {
         Map<String, String> metadata = new TreeMap<>();
-        metadata.put(GROUP, encode(group));
+        metadata.put(GROUP, encode(group.name()));
+        metadata.put(REGION, encode(group.region()));
+        metadata.put(ACCOUNT, encode(group.account()));
+        if (!start.equals(Start.UNRECORDED)) {
+            metadata.put(STARTED, start.time().toString());
+            metadata.put(UPGRADED, start.isUpgraded() ? "true" : "");
+        }
         metadata.put(HISTORY, Long.toString(history));
         metadata.put(NEWEST_SEEN, Long.toString(newestSeen));
-        metadata.put(RESTORED_FROM, encode(restoredFrom).length() <= MAX_KEY_BYTES ? encode(restoredFrom) : "");
-        metadata.put(RETENTION, retention);
+        metadata.put(
+                RESTORED_FROM,
+                Stream.of(restoredFrom, parentName())
+                        .map(Provenance::encode)
+                        .filter(key -> key.length() <= MAX_KEY_BYTES)
+                        .findFirst()
+                        .orElse(""));
+        metadata.put(RETENTION, retention.current());
+        metadata.put(WATCH_RETENTION, retention.ofWatch());
         metadata.put(SUSPECT, isSuspect ? "CORRUPT" : "");
         int room = MAX_BYTES
                 - MEMBERS.length()
@@ -107,9 +148,39 @@ public record Provenance(
         return history != UNNUMBERED;
     }
 
+    /** Returns {@link #restoredFrom} without its prefix, which changes if the store is copied. */
+    public String parentName() {
+        return restoredFrom.substring(restoredFrom.lastIndexOf('/') + 1);
+    }
+
     /** Returns a copy with another retention policy. */
-    public Provenance withRetention(String policy) {
-        return new Provenance(group, history, newestSeen, restoredFrom, members, policy, isSuspect);
+    public Provenance withRetention(RecordedPolicy policy) {
+        return new Provenance(group, history, newestSeen, start, restoredFrom, members, policy, isSuspect);
+    }
+
+    /** Fills in what an earlier release left out, from an older backup or the record of the same history. */
+    Provenance completedBy(Provenance older) {
+        Start known = start.equals(Start.UNRECORDED) ? older.start : start;
+        return new Provenance(
+                group.completedBy(older.group),
+                history,
+                newestSeen,
+                known,
+                restoredFrom,
+                members,
+                retention,
+                isSuspect);
+    }
+
+    private static Start start(Map<String, String> metadata) {
+        if (!metadata.containsKey(STARTED)) {
+            return Start.UNRECORDED;
+        }
+        try {
+            return new Start(Instant.parse(metadata.get(STARTED)), metadata.containsKey(UPGRADED));
+        } catch (DateTimeParseException malformed) {
+            return Start.UNRECORDED;
+        }
     }
 
     private static String format(EtcdMember member) {

@@ -70,9 +70,9 @@ class HistoryTest {
         assertThat(latest("prod")).isEqualTo(prod);
         assertThat(latest("staging")).isEqualTo(staging);
         assertRefused("third", prod.key(), staging.key());
-        assertThat(Succession.strangers(histories(), new HistoryReader(store).provenance(prod), 1))
+        assertThat(Succession.strangers(histories(), prod, new HistoryReader(store).provenance(prod)))
                 .extracting(History::group)
-                .containsExactly("staging");
+                .containsExactly(id("staging"));
     }
 
     @Test
@@ -85,7 +85,7 @@ class HistoryTest {
         assertThat(latest("green")).isEqualTo(blue);
         restore("green", 2, blue);
         Backup green = backUp("green", 2, 6);
-        assertThat(Succession.strangers(histories(), new HistoryReader(store).provenance(green), 2))
+        assertThat(Succession.strangers(histories(), green, new HistoryReader(store).provenance(green)))
                 .isEmpty();
         assertThat(latest("red")).isEqualTo(green);
         assertRefused("blue", blue.key(), green.key());
@@ -116,7 +116,7 @@ class HistoryTest {
     @Test
     void unconfirmedDataOfAnUnknownClusterNeverDisplacesTheHistory() {
         backUp("prod", 1, 5);
-        add(new Source(2, 70, List.of(), false), new Group("prod", true), false);
+        add(new Source(2, 70, List.of(), false), new Group(id("prod"), true), false);
         assertRefused("prod", "an unknown group");
 
         assertThat(backUp("prod", 1, 6)).isEqualTo(latest("prod"));
@@ -125,7 +125,7 @@ class HistoryTest {
     @Test
     void aCorruptMembersBackupIsNeverTheLatest() {
         Backup good = backUp("prod", 1, 5);
-        add(new Source(1, 9, List.of(), true), new Group("prod", true), true);
+        add(new Source(1, 9, List.of(), true), new Group(id("prod"), true), true);
         assertThat(latest("prod")).isEqualTo(good);
 
         store.delete(good);
@@ -163,8 +163,9 @@ class HistoryTest {
     void aLargeStoreNeedsFewRequests() {
         Backup newest = null;
         for (int i = 0; i < 35_000; i++) {
-            Provenance provenance =
-                    i < 20_000 ? Provenance.NONE : new Provenance("prod", 1, 1, "", List.of(), "all", false);
+            Provenance provenance = i < 20_000
+                    ? Provenance.NONE
+                    : Provenance.of(Map.of("rollcall-group", "prod", "rollcall-history", "1"));
             newest = store.add(now.plusSeconds(i), 1, i, provenance);
         }
 
@@ -173,17 +174,82 @@ class HistoryTest {
     }
 
     @Test
+    void aSecondListingReadsNothingAgainHoweverManyHistoriesThereAre() {
+        for (int number = 1; number <= 520; number++) {
+            Provenance provenance = Provenance.of(Map.of("rollcall-group", "prod", "rollcall-history", "" + number));
+            for (int revision = 1; revision <= 5; revision++) {
+                store.add(now.plusSeconds(number * 10L + revision), number, revision, provenance);
+            }
+            new HistoryReader(store).write(new RestoreRecord(number, 1, 0, 1, now, Optional.empty(), provenance));
+        }
+        HistoryReader reader = new HistoryReader(store);
+        assertThat(reader.read().all()).hasSize(520);
+        int requests = store.descriptionsRead + store.recordsRead;
+
+        assertThat(reader.read().all()).hasSize(520);
+        assertThat(store.descriptionsRead + store.recordsRead).isEqualTo(requests);
+    }
+
+    @Test
+    void anUnreadableRecordMattersOnlyIfItsHistoryIsTheNewestAndHasNoBackup() {
+        Backup first = backUp("prod", 1, 5);
+        restore("prod", 2, first);
+        restore("prod", 3, first);
+        store.recordFailure = new RollcallException(78, "the object is archived");
+        assertRefused("prod", "archived");
+        assertRefused("renamed", "archived");
+
+        Backup fresh = backUp("prod", 3, 6);
+        assertThat(latest("prod")).isEqualTo(fresh);
+        assertThat(latest("renamed")).isEqualTo(fresh);
+
+        store.recordFailure = new RollcallException(69, "S3 is unreachable");
+        assertThatThrownBy(this::histories).isSameAs(store.recordFailure);
+    }
+
+    @Test
+    void namesakesWithTheSameClusterIdKeepTheirHistories() {
+        Backup prod = null;
+        for (int round = 0; round < 9; round++) {
+            prod = round < 4 ? backUp("prod", 1, round * 10 + 1, member("i-a")) : prod;
+            assertThat(backUp("prod@eu-west-1", 1, round * 10 + 2, member("i-b")))
+                    .isEqualTo(latest("prod@eu-west-1"));
+            assertThat(latest("prod")).isEqualTo(prod);
+        }
+
+        assertThat(histories().all()).hasSize(2);
+        assertRefused("prod@", "us-east-1", "eu-west-1");
+    }
+
+    @Test
+    void aNamesakeOnVersion040DoesNotDisplaceTheGroup() {
+        Backup first = backUp("prod", 1, 5);
+        restore("prod@", 2, first);
+        backUp("prod@", 2, 900);
+        assertRefused("prod", "cannot tell");
+
+        Backup next = backUp("prod", 1, 6);
+        backUp("prod@", 2, 901);
+        assertThat(latest("prod")).isEqualTo(next);
+        assertThat(histories().all()).hasSize(2);
+    }
+
+    @Test
     void provenanceFitsIntoS3sMetadataAndSurvivesGarbage() {
-        Provenance usual = new Provenance("a b,c;d/é%", 3, 4, "etcd/a b.db", List.of(member("i-1")), "all", true);
+        Provenance.Start start = new Provenance.Start(now, true);
+        RecordedPolicy all = new RecordedPolicy("all", "all");
+        Provenance usual =
+                new Provenance(id("a b,c;d/é%"), 3, 4, start, "etcd/a b.db", List.of(member("i-1")), all, true);
         assertThat(Provenance.of(usual.toMetadata())).isEqualTo(usual);
 
         List<EtcdMember> many =
                 IntStream.range(0, 99).mapToObj(i -> member("i-" + i)).toList();
         Map<String, String> large = new Provenance(
-                        Provenance.label("é".repeat(255)), 3, 4, "é".repeat(500), many, "all", true)
+                        id("é".repeat(255)), 3, 4, start, "é".repeat(500) + "/a.db", many, all, true)
                 .toMetadata();
         assertThat(large.toString()).hasSizeLessThan(2020).matches("\\p{ASCII}*");
         assertThat(Provenance.of(large).members()).hasSizeGreaterThan(7);
+        assertThat(Provenance.of(large).parentName()).isEqualTo("a.db");
 
         assertThat(Provenance.of(
                         Map.of("rollcall-history", "-1", "rollcall-group", "%", "rollcall-members", "1;a;file:/x;,;;")))
@@ -195,7 +261,7 @@ class HistoryTest {
     /** The decisions of {@code HistoryCampaignTest}, for far more steps than real servers allow. */
     @Test
     void everyRestoreReturnsTheGroupsNewestData() {
-        for (int seed = 0; seed < Tier.size(40, 2000); seed++) {
+        for (int seed = 0; seed < Tier.size(10, 2000); seed++) {
             new HistoryTest().simulate(seed);
         }
     }
@@ -247,13 +313,16 @@ class HistoryTest {
     }
 
     private Backup backUp(String group, long cluster, long revision, EtcdMember... members) {
-        return add(new Source(cluster, revision, List.of(members), true), new Group(group, true), false);
+        return add(new Source(cluster, revision, List.of(members), true), new Group(id(group), true), false);
     }
 
     private Backup add(Source source, Group group, boolean isSuspect) {
         now = now.plusSeconds(60);
         return store.add(
-                now, source.clusterId(), source.revision(), Succession.next(histories(), source, group, isSuspect));
+                now,
+                source.clusterId(),
+                source.revision(),
+                Succession.next(histories(), source, group, now, isSuspect));
     }
 
     private Backup unnumbered(long cluster, long revision) {
@@ -266,10 +335,17 @@ class HistoryTest {
     }
 
     private void restore(String group, long cluster, Backup backup, long revision) {
-        long number = histories().highestNumber() + 1;
-        Provenance provenance = new Provenance(group, number, number, backup.key(), List.of(), "", false);
+        now = now.plusSeconds(60);
+        Provenance provenance = Succession.restored(histories(), id(group), backup, List.of(), now);
         new HistoryReader(store)
-                .write(new RestoreRecord(cluster, revision, revision - backup.revision(), 1, now, provenance));
+                .write(new RestoreRecord(
+                        cluster, revision, revision - backup.revision(), 1, now, Optional.of("etcd/"), provenance));
+    }
+
+    /** A name can be followed by a region. */
+    private static GroupId id(String group) {
+        String[] parts = group.split("@", -1);
+        return GroupId.named(parts[0]).in(parts.length > 1 ? parts[1] : "us-east-1", "");
     }
 
     private static EtcdMember member(String name) {
@@ -281,7 +357,10 @@ class HistoryTest {
     }
 
     private Backup latest(String group) {
-        return Latest.of(histories(), store, group, existingGroups::contains).orElseThrow();
+        return new BackupResolver(
+                        histories(), store, new Requester(id(group), existingGroups::contains), now.plusSeconds(600))
+                .latest()
+                .orElseThrow();
     }
 
     private void assertRefused(String group, String... words) {

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -15,14 +16,18 @@ public final class MemoryStore implements HistoryStore {
     private final Map<Backup, Description> backups = new LinkedHashMap<>();
     private final Map<String, String> objects = new HashMap<>();
     private long uploads;
+    private Instant storedAt = Instant.EPOCH;
     int descriptionsRead;
+    int recordsRead;
+    RollcallException recordFailure;
 
     /** Adds a backup, which is uploaded after all earlier ones whatever its time says. */
     public Backup add(Instant time, long clusterId, long revision, Provenance provenance) {
         uploads++;
+        storedAt = uploads == 1 ? time : storedAt.plusSeconds(60);
         String key = "etcd/" + uploads + "_r" + revision + (provenance.isSuspect() ? "_noquorum.db" : ".db");
         Backup backup = new Backup(key, time, clusterId, revision, "3.5.30", "d" + uploads, 1);
-        backups.put(backup, new Description(Provenance.of(provenance.toMetadata()), Instant.ofEpochSecond(uploads)));
+        backups.put(backup, new Description(Provenance.of(provenance.toMetadata()), storedAt));
         return backup;
     }
 
@@ -49,6 +54,10 @@ public final class MemoryStore implements HistoryStore {
 
     @Override
     public Optional<String> read(String name) {
+        recordsRead++;
+        if (recordFailure != null) {
+            throw recordFailure;
+        }
         return Optional.ofNullable(objects.get(name));
     }
 

@@ -1,0 +1,192 @@
+package io.github.rollcall.etcdcluster.backup.internal.history;
+
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides which backup {@code latest} or a key means, for the restore, its dry run, the drill and {@code --check}. It never guesses
+ * between two clusters.
+ *
+ * <ol>
+ *   <li>A group gets its own newest history, unless a later one may have taken its place.
+ *   <li>A group without a history gets the only history that nothing has replaced, unless the group of that history still exists.
+ *   <li>The latest backup of a history has the highest revision. A history without backups has the one that it was restored from.
+ * </ol>
+ */
+@NullMarked
+public final class BackupResolver {
+    public static final String LATEST = "latest";
+
+    private static final String CHOOSE = "; choose a backup from --list-backups, and pass its key instead of latest";
+
+    private final Histories histories;
+    private final Lineage lineage;
+    private final HistoryStore store;
+    private final Requester requester;
+    private final GroupId group;
+    private final Instant now;
+
+    /** Creates a resolver for one listing of the store. */
+    public BackupResolver(Histories histories, HistoryStore store, Requester requester, Instant now) {
+        this.histories = histories;
+        this.lineage = new Lineage(histories);
+        this.store = store;
+        this.requester = requester;
+        this.group = requester.group();
+        this.now = now;
+    }
+
+    /**
+     * Returns the group's latest backup, or empty if the store has no histories.
+     *
+     * @throws RollcallException with exit code 78 if the operator has to choose
+     */
+    public Optional<Backup> latest() {
+        if (histories.all().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(newestData(own().map(this::withoutRivals).orElseGet(this::inherited)));
+    }
+
+    /** Returns the backup that a history was restored from, also in a store that has been copied since. */
+    public Optional<Backup> parentOf(History history) {
+        Provenance provenance = history.provenance();
+        return histories.named(provenance.parentName()).or(() -> Stream.concat(
+                        history.restore().flatMap(record -> record.parentBelow(store.prefix())).stream(),
+                        Stream.of(provenance.restoredFrom()))
+                .filter(key -> !key.isEmpty())
+                .distinct()
+                .flatMap(key -> store.locate(key).stream())
+                .findFirst());
+    }
+
+    /**
+     * Returns true if restoring a backup makes a copy of another group's cluster, which may keep running. That is so if the backup is
+     * outside the group's prefix and does not name the group.
+     */
+    public boolean isCopy(Backup backup, Provenance provenance) {
+        return histories.of(backup).isEmpty() && !provenance.group().mayBe(group);
+    }
+
+    /** Returns the histories whose members must not be serving when the group restores a backup. */
+    public List<History> supersededBy(Backup backup) {
+        Optional<History> source = histories.of(backup);
+        Stream<History> successors = source.stream()
+                .flatMap(found -> Stream.concat(
+                        newest(history -> lineage.groupOf(history).mayBe(lineage.groupOf(found))).stream(),
+                        lineage.all().stream()
+                                .filter(later -> lineage.isRestoredFrom(later, found) && found.endedBefore(later))));
+        return Stream.of(source.stream(), successors, own().stream())
+                .flatMap(some -> some)
+                .distinct()
+                .toList();
+    }
+
+    /** A history that records the group's region takes precedence over one that has only its name. */
+    private Optional<History> own() {
+        return newest(history -> group.hasRegion() && lineage.groupOf(history).isSameAs(group))
+                .or(() -> newest(history -> lineage.groupOf(history).mayBe(group)));
+    }
+
+    private History withoutRivals(History own) {
+        List<History> rivals = lineage.all().stream()
+                .filter(other -> !other.equals(own) && isRival(own, other))
+                .toList();
+        if (!rivals.isEmpty()) {
+            throw ambiguous(Stream.concat(Stream.of(own), rivals.stream()).toList());
+        }
+        return own;
+    }
+
+    /** Returns true if the other history may have newer data of the group. */
+    private boolean isRival(History own, History other) {
+        GroupId ours = lineage.groupOf(own);
+        GroupId theirs = lineage.groupOf(other);
+        if (theirs.isSameAs(ours)) {
+            return other.isNumbered() && other.number() == own.number();
+        }
+        if (!theirs.isKnown()) {
+            return !own.outlived(other) && lineage.all().stream().noneMatch(later -> isSuccessor(later, other));
+        }
+        // A requester that knows only its name can be either of two groups with that name.
+        boolean isNamesake = theirs.mayBe(group) && theirs.isElsewhereThan(ours);
+        return lineage.replaces(other, own) || (isNamesake && !lineage.replaces(own, other));
+    }
+
+    private boolean isSuccessor(History later, History earlier) {
+        return lineage.groupOf(later).mayBe(group) && lineage.replaces(later, earlier);
+    }
+
+    private History inherited() {
+        List<History> current = lineage.current();
+        if (current.size() != 1) {
+            throw ambiguous(current.isEmpty() ? lineage.all() : current);
+        }
+        History only = current.get(0);
+        GroupId owner = lineage.groupOf(only);
+        if (owner.isElsewhereThan(group)) {
+            // Nothing shows whether that group has ended. It may only have tested a backup that belongs to the
+            // requester.
+            newest(history -> history.newest().isPresent() && mayBeLocal(lineage.groupOf(history), owner))
+                    .ifPresent(local -> {
+                        throw ambiguous(List.of(local, only));
+                    });
+        }
+        if (owner.isKnown()
+                && !owner.name().equals(group.name())
+                && requester.exists().test(owner.name())) {
+            throw refusal(
+                    store.url() + " has no backup of this group, but " + only.describe() + ", and that group still"
+                            + " exists. Use one prefix per group. To take over that data, pass the backup's key instead of latest");
+        }
+        return only;
+    }
+
+    /** Returns true if a group may have run in the requester's region and account before the owner of the newest history started. */
+    private boolean mayBeLocal(GroupId earlier, GroupId owner) {
+        return earlier.hasRegion() ? !earlier.isElsewhereThan(group) : !earlier.isKnown() || earlier.mayBe(owner);
+    }
+
+    private Backup newestData(History history) {
+        Optional<Backup> newest = history.newest();
+        if (newest.isPresent()) {
+            if (EarlierReleases.isFromTheFuture(history, now)) {
+                throw refusal("the newest backup, " + newest.get().describe()
+                        + ", is dated in the future; check the clocks" + CHOOSE);
+            }
+            return newest.get();
+        }
+        if (!history.suspects().isEmpty()) {
+            throw refusal("the newest cluster was backed up only from a member with a CORRUPT alarm: "
+                    + history.suspects().get(history.suspects().size() - 1).describe() + CHOOSE);
+        }
+        if (history.restore().isEmpty()) {
+            throw ambiguous(List.of(history));
+        }
+        return parentOf(history)
+                .orElseThrow(
+                        () -> refusal("the newest cluster has no backup, and the backup that it was restored from, "
+                                + history.provenance().restoredFrom() + ", no longer exists" + CHOOSE));
+    }
+
+    private Optional<History> newest(Predicate<History> condition) {
+        return histories.newest(condition);
+    }
+
+    private RollcallException ambiguous(List<History> candidates) {
+        return refusal("cannot tell which backup in " + store.url() + " is this group's newest: "
+                + candidates.stream().map(History::describe).collect(Collectors.joining(", and ")) + CHOOSE);
+    }
+
+    private static RollcallException refusal(String message) {
+        return new RollcallException(ExitCode.CONFIG, message);
+    }
+}

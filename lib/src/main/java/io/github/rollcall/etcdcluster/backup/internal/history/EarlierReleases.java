@@ -1,0 +1,86 @@
+package io.github.rollcall.etcdcluster.backup.internal.history;
+
+import io.github.rollcall.etcdcluster.backup.Backup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Infers what earlier releases did not record. Backups of 0.3.0 have neither a history nor a group, and backups of 0.4.0 have no
+ * region. No other class compares the clocks of different hosts to choose a backup. Pure.
+ */
+@NullMarked
+final class EarlierReleases {
+    /** Members without a quorum take their final backups within this time of each other. Most uploads take less than this, too. */
+    private static final Duration SIMULTANEOUS = Duration.ofMinutes(5);
+
+    /** The order of uploads corrects the times in the names up to this difference. */
+    private static final Duration LARGEST_SKEW = Duration.ofHours(1);
+
+    private EarlierReleases() {}
+
+    /**
+     * Returns the group of a history. The clusters that an earlier release ran one after the other belong to one group, so they get
+     * the group that the last of them recorded after its upgrade.
+     */
+    static GroupId groupOf(History history, List<History> all) {
+        GroupId recorded = history.group();
+        if (recorded.hasRegion()) {
+            return recorded;
+        }
+        return all.stream()
+                .filter(later ->
+                        later.provenance().start().isUpgraded() && later.group().hasRegion())
+                .filter(later -> recorded.isKnown() ? recorded.mayBe(later.group()) : !history.isNumbered())
+                .filter(history::endedBefore)
+                .findFirst()
+                .map(History::group)
+                .orElse(recorded);
+    }
+
+    /** Returns true if a history had its last backup before another one started. At least one of them has no number. */
+    static boolean endedBefore(History history, History other) {
+        if (history.newest()
+                .map(Backup::name)
+                .orElse("/")
+                .equals(other.provenance().parentName())) {
+            return true;
+        }
+        if (history.isNumbered() || other.isNumbered()) {
+            return !outlived(history, other);
+        }
+        // Clusters with the same ID have the same addresses, so they did not run at once, whatever the clocks say.
+        return History.ORDER.compare(history, other) < 0
+                && (history.clusterId() == other.clusterId() || !outlived(history, other));
+    }
+
+    /** Returns true if a history had a backup after another one started. At least one of them has no number. */
+    static boolean outlived(History history, History other) {
+        return history.lastTime().isAfter(other.firstTime());
+    }
+
+    /** Only clocks order the histories without a number, so a backup from the future would stay the newest for a long time. */
+    static boolean isFromTheFuture(History history, Instant now) {
+        return !history.isNumbered() && history.lastTime().isAfter(now.plus(SIMULTANEOUS));
+    }
+
+    /**
+     * Returns true if a backup without a number continues the history of the previous one, although its revision is lower. Normally,
+     * that means that the cluster was founded again.
+     *
+     * @param earlierUpload when the store received the backup with the earlier name
+     * @param laterUpload when the store received the backup with the later name
+     */
+    static boolean isOutOfOrder(Backup earlier, Instant earlierUpload, Backup later, Instant laterUpload) {
+        Duration gap = Duration.between(earlier.time(), later.time());
+        boolean wasBehind = !History.hadQuorum(later) && gap.compareTo(SIMULTANEOUS) <= 0;
+        // The objects of a copied store were uploaded in a random order, long after the times in their names.
+        boolean isOriginal = isNear(earlier.time(), earlierUpload) || isNear(later.time(), laterUpload);
+        return wasBehind || (isOriginal && laterUpload.isBefore(earlierUpload) && gap.compareTo(LARGEST_SKEW) <= 0);
+    }
+
+    private static boolean isNear(Instant one, Instant other) {
+        return Duration.between(one, other).abs().compareTo(SIMULTANEOUS) <= 0;
+    }
+}
