@@ -65,6 +65,12 @@ public enum Release {
         return ReleasedTools.command(this, scriptClass);
     }
 
+    /** Returns the jar of this release's library. Skips the calling test in a copy without git history. */
+    public Path library() {
+        commit();
+        return ReleasedTools.library(this);
+    }
+
     /** Returns the text of a file in this release. Skips the calling test in a copy without git history. */
     public String file(String path) {
         ToolRunner.Run run = ToolRunner.command(

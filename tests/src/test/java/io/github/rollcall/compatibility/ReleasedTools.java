@@ -50,7 +50,7 @@ final class ReleasedTools {
     }
 
     /** {@code tests/run} builds the libraries of the releases in advance, unless it runs selected tests. */
-    private static Path library(Release release) {
+    static Path library(Release release) {
         Path jar =
                 Servers.repository().resolve("io/github/rollcall/rollcall/%1$s/rollcall-%1$s.jar".formatted(release));
         if (!Files.exists(jar)) {
