@@ -73,7 +73,7 @@ class ComposeDeployTest {
     }
 
     @Test
-    void crashingReplicasAreReplacedByTheSameNumberDespiteAnInterruption() throws IOException {
+    void crashingReplicasAreReplacedDespiteAnInterruption() throws IOException {
         shop.override(FAST + ", command: 'sh -c \"exit 1\"'");
         shop.compose("up", "-d", "--scale", "api=2");
         await().until(() -> containers("status=restarting").size() == 2);

@@ -1,6 +1,7 @@
 package io.github.rollcall.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
@@ -156,5 +157,26 @@ class ShippedScriptsTest {
         assertThat(last.exit()).as("%s", last).isZero();
         assertThat(last.err()).contains("patching " + FIRST, "patching " + SECOND);
         assertThat(api.registered()).hasSize(2);
+    }
+
+    /** AWS ignores the registration of a draining address, so the first signal cannot end this script soon. */
+    @Test
+    void aSecondSignalExitsImmediatelyAndNamesTheMember() throws IOException {
+        aws.ipTargetGroup("api").with(FIRST, SECOND).deregistrationDelay(Duration.ofHours(1));
+        Path script = Files.writeString(folder.resolve("patch.jsh"), "rc.whileOut(args[0], () -> {})\n");
+
+        try (ToolRunner.Run run = ToolRunner.withoutJbang("Shell")
+                .aws(aws.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args(script.toString(), FIRST)
+                .start()) {
+            run.says(": deregistered").signal("TERM").says("putting the members back");
+            int reads = aws.calls("DescribeTargetHealth").size();
+            // Signals within one second count as one, and five polls take longer than that.
+            await().until(() -> aws.calls("DescribeTargetHealth").size() > reads + 4);
+
+            assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(143);
+            assertThat(run.err()).contains("rc.putBack(\"" + FIRST + "\")");
+        }
     }
 }
