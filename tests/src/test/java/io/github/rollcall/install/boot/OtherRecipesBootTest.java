@@ -6,8 +6,11 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.boot.FaultyServer.Fault;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -114,7 +117,8 @@ class OtherRecipesBootTest extends BootScene {
         String bucket = Moto.name("jobs");
         moto.client(S3Client.builder()).createBucket(r -> r.bucket(bucket));
 
-        Guest guest = guest(instanceInGroup())
+        String instance = instanceInGroup();
+        Guest guest = guest(instance)
                 .write("/usr/local/bin/digest", "#!/bin/sh\ntouch /run/digest\n")
                 .bootWith(userData("clustercron-timer.yaml").replace("BUCKET/PREFIX", bucket + "/jobs"));
 
@@ -124,6 +128,31 @@ class OtherRecipesBootTest extends BootScene {
                 + " systemctl daemon-reload; systemctl restart clustercron@digest.timer");
         guest.eventually(
                 "the job has run", () -> guest.run("test -e /run/digest").exit() == 0);
+
+        guest.sh(
+                "systemctl stop clustercron@digest.timer; sed -e 's/--slot 1m/--slot 1h --grace 10m/' -e '/_COMMAND=/d'"
+                        + " /etc/default/clustercron-digest > /etc/default/clustercron-report");
+        guest.sh("cat >> /etc/default/clustercron-report <<'EOF'\n"
+                + "CLUSTERCRON_COMMAND=echo 'a  b' > /run/dump && cp /run/dump /run/upload\nEOF");
+        String check = Files.readString(ToolRunner.root().resolve("docs/clustercron.md"))
+                .replaceFirst("(?s).*```sh\n(systemd-run.*?)```.*", "$1");
+        assertThat(guest.sh(check)).contains("/bin/sh runs the whole line");
+        assertThat(guest.sh("systemctl start clustercron@report; cat /run/upload"))
+                .contains("a  b");
+
+        // Without a healthy master, the node stands by.
+        moto.scaling.setInstanceHealth(r -> r.instanceId(instance).healthStatus("Unhealthy"));
+        guest.sh(
+                "cp /etc/default/clustercron-report /etc/default/clustercron-standby; systemctl start --no-block clustercron@standby");
+        guest.eventually(
+                "the node stands by",
+                () -> guest.run("journalctl -u clustercron@standby | grep 'no master'")
+                                .exit()
+                        == 0);
+        assertThat(
+                        guest.sh(
+                                "systemctl show -P ActiveState clustercron@standby; systemctl stop clustercron@standby; systemctl show -P ActiveState clustercron@standby"))
+                .contains("activating", "inactive");
     }
 
     @Test
