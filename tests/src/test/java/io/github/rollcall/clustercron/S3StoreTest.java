@@ -251,7 +251,8 @@ class S3StoreTest extends StoreContract {
     @Test
     void anUnknownDefaultEncryptionIsNotGuessed() {
         proxy.demandEncryption();
-        proxy.on("GET /" + bucket + "/?", Fault.DENIED);
+        // A lookup that fails temporarily is repeated.
+        proxy.on("GET /" + bucket + "/?", Fault.ABORTED, Fault.DENIED);
 
         Run run = job(ONCE, "true");
 

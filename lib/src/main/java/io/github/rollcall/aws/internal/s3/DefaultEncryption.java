@@ -1,6 +1,8 @@
 package io.github.rollcall.aws.internal.s3;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -41,6 +43,7 @@ final class DefaultEncryption {
                 }
             }
         }
-        throw AwsErrors.foreign("no known default encryption");
+        throw new RollcallException(
+                ExitCode.CONFIG, "the default encryption of the bucket is neither SSE-S3 nor SSE-KMS");
     }
 }

@@ -305,7 +305,7 @@ public final class S3Bucket {
             try {
                 encryption = call(s3 -> DefaultEncryption.of(s3, name));
             } catch (RollcallException unknown) {
-                throw unknown.exit() == ExitCode.TEMPORARY ? unknown : S3Errors.withHeaderRemedy(denied);
+                throw unknown.isTransient() ? unknown : S3Errors.withHeaderRemedy(denied);
             }
             return upload.get();
         }
