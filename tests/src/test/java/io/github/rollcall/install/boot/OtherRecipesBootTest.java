@@ -6,11 +6,8 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
-import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.boot.FaultyServer.Fault;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -134,9 +131,8 @@ class OtherRecipesBootTest extends BootScene {
                         + " /etc/default/clustercron-digest > /etc/default/clustercron-report");
         guest.sh("cat >> /etc/default/clustercron-report <<'EOF'\n"
                 + "CLUSTERCRON_COMMAND=echo 'a  b' > /run/dump && cp /run/dump /run/upload\nEOF");
-        String check = Files.readString(ToolRunner.root().resolve("docs/clustercron.md"))
-                .replaceFirst("(?s).*```sh\n(systemd-run.*?)```.*", "$1");
-        assertThat(guest.sh(check)).contains("/bin/sh runs the whole line");
+        assertThat(guest.sh("clustercron --check-unit clustercron@report --json"))
+                .contains("/bin/sh runs the whole line");
         assertThat(guest.sh("systemctl start clustercron@report; cat /run/upload"))
                 .contains("a  b");
 
@@ -149,10 +145,9 @@ class OtherRecipesBootTest extends BootScene {
                 () -> guest.run("journalctl -u clustercron@standby | grep 'no master'")
                                 .exit()
                         == 0);
-        assertThat(
-                        guest.sh(
-                                "systemctl show -P ActiveState clustercron@standby; systemctl stop clustercron@standby; systemctl show -P ActiveState clustercron@standby"))
-                .contains("activating", "inactive");
+        String state = "systemctl show -P ActiveState clustercron@standby";
+        assertThat(guest.sh(state)).contains("activating");
+        assertThat(guest.sh("systemctl stop clustercron@standby; " + state)).contains("inactive");
     }
 
     @Test
