@@ -197,7 +197,7 @@ public final class EtcdPresenceCheck {
         Fact<EtcdConnection> etcd = EtcdChecks.cluster(list, etcdOptions);
         KeyChecks.access(list, etcd, options.root() + "/");
         discovery.dns().ifPresent(dns -> {
-            KeyChecks.access(list, etcd, dns.prefix());
+            KeyChecks.dns(list, etcd, dns, publications);
             ContainerChecks.dnsNames(list, dns, etcd, publications);
         });
         if (discovery.announcePath().isPresent()) {

@@ -168,16 +168,21 @@ public final class EtcdServer implements AutoCloseable {
     public void addUser(String name, String password, String... prefixes) {
         addUserWithRole(name, password);
         for (String prefix : prefixes) {
-            JsonObject below = new JsonObject();
-            below.addProperty("permType", "READWRITE");
-            below.addProperty("key", EtcdJson.encode(prefix));
-            // The first key after those below the slash.
-            below.addProperty("range_end", EtcdJson.encode(prefix.replaceFirst("/$", "0")));
-            JsonObject permission = new JsonObject();
-            permission.addProperty("name", name);
-            permission.add("perm", below);
-            ask("auth/role/grant", permission);
+            grant(name, "READWRITE", prefix);
         }
+    }
+
+    /** Gives a user the permission {@code READ} or {@code READWRITE} below a prefix that ends with a slash. */
+    public void grant(String name, String type, String prefix) {
+        JsonObject below = new JsonObject();
+        below.addProperty("permType", type);
+        below.addProperty("key", EtcdJson.encode(prefix));
+        // The first key after those below the slash.
+        below.addProperty("range_end", EtcdJson.encode(prefix.replaceFirst("/$", "0")));
+        JsonObject permission = new JsonObject();
+        permission.addProperty("name", name);
+        permission.add("perm", below);
+        ask("auth/role/grant", permission);
     }
 
     /** The role has the user's name. */

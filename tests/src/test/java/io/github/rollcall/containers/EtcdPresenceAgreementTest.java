@@ -22,21 +22,38 @@ class EtcdPresenceAgreementTest extends EtcdPresenceScene {
 
     @TestFactory
     Stream<DynamicTest> theCheckAgreesWithTheRun() {
-        container(web, "-p", "80", "--label", own, "--label", "rollcall.announce=" + KEY);
+        container(
+                web,
+                "-p",
+                "80",
+                "--label",
+                own,
+                "--label",
+                "rollcall.announce=" + KEY,
+                "--label",
+                "com.docker.compose.project=shop",
+                "--label",
+                "com.docker.compose.service=web");
         EtcdServer guarded = closed(EtcdServer.start());
         guarded.addUser("all", "right", "/");
         guarded.addUser("other", "right", "/other/");
+        guarded.addUser("web", "right", root + "/", "/lbManager/", "/rollcall/", "/skydns/com/example/web/");
+        guarded.grant("web", "READ", "/skydns/");
         guarded.enableAuth("root");
         return new CheckAgreement<>(() -> new Host(guarded))
                 .fault("user", "a user for another prefix", "grant-permission", host -> host.user = "other:right")
                 .fault("user", "a wrong password", "ETCDCTL_PASSWORD", host -> host.user = "all:wrong")
+                .harmless("user", "a user for one DNS name", host -> {
+                    host.user = "web:right";
+                    host.options.add("--dns=example.com");
+                })
                 .fault(
                         "Docker",
                         "no socket",
                         "start Docker",
                         host -> host.options.add("--docker-host=unix://" + folder.resolve("sock")))
                 .harmless("announce", "announcements", host -> host.options.add("--announce"))
-                .harmless("DNS", "DNS records", host -> host.options.add("--dns=example.com"))
+                .harmless("user", "a user for all DNS names", host -> host.options.add("--dns=example.com"))
                 .harmless("notices", "notices", host -> host.options.add("--leave-on=spot"))
                 .cases()
                 .map(one -> DynamicTest.dynamicTest(one.name(), one.verify()::run));

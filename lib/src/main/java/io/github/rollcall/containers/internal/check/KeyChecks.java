@@ -5,6 +5,7 @@ import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.containers.internal.publish.AnnouncementJournal;
 import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.DnsRecords;
 import io.github.rollcall.containers.internal.rules.Host;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.EtcdConnection;
@@ -23,6 +24,44 @@ public final class KeyChecks {
     public static void access(Checklist list, Fact<EtcdConnection> etcd, String prefix) {
         list.add("etcd read " + prefix, etcd, connection -> read(connection, prefix));
         EtcdChecks.writeUnobserved(list, etcd, prefix);
+    }
+
+    /** Adds the rows for the DNS records. An etcd user must read the whole domain, but may be limited to writing its own services. */
+    public static void dns(
+            Checklist list, Fact<EtcdConnection> etcd, DnsRecords dns, Fact<List<Publication>> publications) {
+        list.add("etcd read " + dns.prefix(), etcd, connection -> read(connection, dns.prefix()));
+        list.group("etcd DNS records", publications.optional(), (rows, all) -> {
+            List<String> prefixes = all.orElse(List.of()).stream()
+                    .flatMap(one -> one.dns().keys().keySet().stream())
+                    .map(key -> servicePrefix(dns, key))
+                    .distinct()
+                    .sorted()
+                    .toList();
+            if (prefixes.isEmpty()) {
+                EtcdChecks.writeUnobserved(
+                        rows,
+                        etcd,
+                        dns.prefix(),
+                        found -> found.orWarning("only services with a permission of their own get records"));
+            }
+            for (String prefix : prefixes) {
+                EtcdChecks.writeUnobserved(
+                        rows,
+                        etcd,
+                        prefix,
+                        found -> prefix.startsWith(dns.projectsPrefix())
+                                ? found.orWarning("the name in the Compose project gets no record")
+                                : found);
+            }
+        });
+    }
+
+    /** Returns the start of a key up to its service, which follows the project if there is one. */
+    private static String servicePrefix(DnsRecords dns, String key) {
+        int start = key.startsWith(dns.projectsPrefix())
+                ? key.indexOf('/', dns.projectsPrefix().length()) + 1
+                : dns.prefix().length();
+        return key.substring(0, key.indexOf('/', start) + 1);
     }
 
     /** Adds the rows for the journal of this instance. The daemon works without a journal that it may not read. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -84,16 +85,26 @@ public final class EtcdChecks {
      * and the quota of a transaction before it evaluates the condition, and this condition is never true.
      */
     public static void writeUnobserved(Checklist list, Fact<EtcdConnection> etcd, String prefix) {
+        writeUnobserved(list, etcd, prefix, UnaryOperator.identity());
+    }
+
+    /**
+     * Adds the same row for a write that the tool may be able to do without.
+     *
+     * @param severity turns a failure into the finding to report
+     */
+    public static void writeUnobserved(
+            Checklist list, Fact<EtcdConnection> etcd, String prefix, UnaryOperator<Finding> severity) {
         String key = prefix + PROBE + UUID.randomUUID();
         list.add(
                 "etcd write " + prefix,
                 etcd,
-                connection ->
+                connection -> severity.apply(
                         withLease(connection, prefix, "etcd authorized a write that has no effect", lease -> connection
                                 .transaction()
                                 .ifCreatedAt(key, Long.MAX_VALUE)
                                 .put(key, "", lease)
-                                .commit()));
+                                .commit())));
     }
 
     private static Finding withLease(EtcdConnection etcd, String prefix, String success, LongConsumer write) {
