@@ -6,6 +6,7 @@ import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.tool.ExitCode;
@@ -78,7 +79,9 @@ public final class StoreChecks {
         Fact<List<Backup>> backups = list.find(
                 "store list",
                 aws,
-                ready -> new Permission("s3:ListBucket", arn("")).call(store::list),
+                ready -> Remedies.orElse(
+                        "correct --backup-url or ROLLCALL_BACKUP_URL",
+                        () -> new Permission("s3:ListBucket", arn("")).call(store::list)),
                 found -> Finding.ok("backups in " + store.url() + ": " + found.size()));
         list.group("store access", backups.optional().after(aws), (rows, listed) -> {
             Optional<Finding> probeRead = use == Use.READ ? Optional.empty() : addWriteRows(rows, use);

@@ -1,0 +1,149 @@
+package io.github.rollcall.etcdcluster.upkeep;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.check.internal.Remedies;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcdcluster.GroupChecks;
+import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.backup.internal.check.StoreChecks;
+import io.github.rollcall.etcdcluster.backup.internal.check.StoreChecks.Use;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
+import io.github.rollcall.etcdcluster.internal.check.BackupAge;
+import io.github.rollcall.etcdcluster.internal.check.BackupSize;
+import io.github.rollcall.etcdcluster.internal.check.DiskCheck;
+import io.github.rollcall.etcdcluster.internal.check.ProgramChecks;
+import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The rows of {@code --check} about the store and its backups. A backup is chosen by the rule of the real restore. */
+@NullMarked
+final class BackupRows {
+    /** A backup is reported as old after this time, unless {@code --backup-every} says how often it is taken. */
+    static final Duration OLD = Duration.ofHours(25);
+
+    private static final String CHOOSE = "take a backup, or name one from --list-backups";
+
+    private final Checklist list;
+    private final ClusterCommands commands;
+    private final BackupStore store;
+    private final Fact<AwsClients> aws;
+    private final ProgramChecks programs;
+
+    BackupRows(Checklist list, ClusterCommands commands, BackupStore store, Fact<AwsClients> aws) {
+        this.list = list;
+        this.commands = commands;
+        this.store = store;
+        this.aws = aws;
+        this.programs = new ProgramChecks(commands.environment);
+    }
+
+    /** Adds the rows of {@code --list-backups}. */
+    void listing() {
+        list.add("newest backup", access(Use.READ), any -> latestOrWarning(Optional.empty(), OLD));
+    }
+
+    /** Adds the rows of {@code --verify-backup}. */
+    void drill(String choice) {
+        Fact<Backup> backup = list.find(
+                "backup", access(Use.READ), any -> resolve(choice, commands.restoringGroup()), BackupRows::named);
+        list.add(
+                "etcd command",
+                () -> programs.etcd(Finding.failed(ExitCode.CONFIG, "there is no etcd on the PATH", "install etcd")));
+        list.add("restore command", backup.optional(), programs::restoreCommand);
+        Path folder = commands.backups.temporaryDirectory();
+        list.add("temporary folder", () -> DiskCheck.temporaryFolder(folder));
+        list.add("temporary space", backup, found -> DiskCheck.space(folder, SpaceNeeded.forDrill(found.size())));
+    }
+
+    /** Adds the rows for the members from which a snapshot is taken, and returns a connection to them. */
+    Fact<EtcdConnection> snapshotSource(Checklist rows, List<URI> endpoints) {
+        Fact<EtcdConnection> connection = GroupRows.rootAccess(rows, commands.etcd, endpoints);
+        rows.add(
+                "temporary space",
+                connection,
+                member -> DiskCheck.space(
+                        commands.backups.temporaryDirectory(),
+                        SpaceNeeded.forCopy(member.cluster().databaseSize())));
+        return connection;
+    }
+
+    /**
+     * Adds the rows for uploading a backup.
+     *
+     * @param old the age at which the newest backup is a warning
+     */
+    void upload(Fact<Optional<String>> group, Duration old) {
+        list.add("temporary folder", () -> DiskCheck.temporaryFolder(commands.backups.temporaryDirectory()));
+        Fact<?> listed = access(commands.backups.keepsAll() ? Use.UPLOAD : Use.UPLOAD_AND_DELETE);
+        list.add("newest backup", group.after(listed), name -> latestOrWarning(name, old));
+    }
+
+    /** Adds the rows for a start after a total loss. */
+    void restore(RestoreChoice choice, Fact<GroupChecks> group) {
+        Fact<?> listed = access(Use.RESTORE);
+        Fact<Optional<Backup>> backup = choice instanceof RestoreChoice.Named named
+                ? list.find(
+                        "backup",
+                        listed,
+                        any -> Optional.of(resolve(named.key(), Optional.empty())),
+                        found -> named(found.orElseThrow()))
+                : list.find("newest backup", nameOf(group).after(listed), this::latest, found -> newest(found, OLD));
+        if (!choice.needsStore()) {
+            list.report(
+                    "restore",
+                    Finding.warning(
+                            "after a total loss, the group would wait for an operator", "add --restore latest"));
+            return;
+        }
+        list.add("restore command", backup.optional(), found -> programs.restoreCommand(found.flatMap(any -> any)));
+        list.add("space for a restore", backup.and(group, Map::entry), known -> known.getKey()
+                .map(found -> known.getValue().dataSpace(SpaceNeeded.forRestore(found.size())))
+                .orElseGet(() -> Finding.notChecked("there is no backup")));
+    }
+
+    /** Returns the name of the group, which is empty if the group could not be observed. */
+    static Fact<Optional<String>> nameOf(Fact<GroupChecks> group) {
+        return group.optional().map(found -> found.flatMap(GroupChecks::name));
+    }
+
+    private Fact<?> access(Use use) {
+        return new StoreChecks(store).addTo(list, aws, use);
+    }
+
+    private Optional<Backup> latest(Optional<String> group) {
+        return Remedies.orElse(CHOOSE, () -> commands.backupService(store).latest(group.or(commands::restoringGroup)));
+    }
+
+    private Backup resolve(String choice, Optional<String> group) {
+        return Remedies.orElse(CHOOSE, () -> commands.backupService(store).resolve(choice, group));
+    }
+
+    private Finding latestOrWarning(Optional<String> group, Duration old) {
+        try {
+            return newest(latest(group), old).orWarning("--restore latest would fail");
+        } catch (RollcallException e) {
+            return Finding.failed(e).orWarning("--restore latest would fail");
+        }
+    }
+
+    private static Finding named(Backup backup) {
+        return BackupSize.problem(backup).orElseGet(() -> Finding.ok(backup.describe()));
+    }
+
+    private static Finding newest(Optional<Backup> backup, Duration old) {
+        return backup.flatMap(BackupSize::problem).orElseGet(() -> BackupAge.of(backup, old, Instant.now()));
+    }
+}
