@@ -20,7 +20,7 @@ final class UnitCommand {
 
     /** These commands only test something or set variables, so they may run beside the service. */
     private static final Pattern HARMLESS = Pattern.compile(
-            "(\\[|test|type|command -v|set|export|unset|cd)\\s.*|(\\w+=([^\\s'\"]|'[^']*'|\"[^\"]*\")*\\s*)*",
+            "}|(\\{\\s+)?((\\[|test|type|command -v|set|export|unset|cd)\\s.*|(\\w+=([^\\s'\"]|'[^']*'|\"[^\"]*\")*\\s*)*)",
             Pattern.DOTALL);
 
     private static final Pattern SIDE_EFFECT = Pattern.compile("[`<>]|\\$\\(");

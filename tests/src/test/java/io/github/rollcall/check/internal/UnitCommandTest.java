@@ -76,6 +76,7 @@ class UnitCommandTest {
                 "/bin/sh -c 'A=$(reboot); /bin/tool'",
                 "/bin/sh -c '/bin/tool > /etc/file'",
                 "/bin/sh -c 'A=1 reboot; /bin/tool'",
+                "/bin/sh -c 'test a || { reboot; }; /bin/tool'",
                 "+/bin/tool",
                 "/bin/tool %H",
                 "/bin/tool \\x41",
