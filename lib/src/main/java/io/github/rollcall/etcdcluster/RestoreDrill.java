@@ -11,7 +11,6 @@ import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.SpaceNeeded;
 import io.github.rollcall.etcdcluster.internal.drill.TemporaryEtcd;
 import io.github.rollcall.etcdcluster.internal.drill.Workspace;
-import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
 import io.github.rollcall.etcdcluster.internal.program.VersionReport;
@@ -146,21 +145,14 @@ public final class RestoreDrill {
 
     private static RestoreCommand commandFor(Backup backup, InstalledEtcd installed) {
         VersionReport report = installed.report();
-        EtcdVersion own = report.version().orElseThrow(() -> report.problem()
-                .orElseGet(() ->
-                        new RollcallException(ExitCode.CONFIG, "--verify-backup needs etcd on the PATH; install it")));
-        Optional<EtcdVersion> writer = EtcdVersion.find(backup.etcdVersion());
-        if (writer.isPresent() && own.isBefore(writer.get().series())) {
-            throw new RollcallException(
-                    ExitCode.CONFIG,
-                    "backup %s was taken from etcd %s, but this host has %s; install etcd %s"
-                            .formatted(
-                                    backup.key(),
-                                    writer.get(),
-                                    own,
-                                    writer.get().seriesName()));
+        if (report.version().isEmpty()) {
+            throw report.problem()
+                    .orElseGet(() -> new RollcallException(
+                            ExitCode.CONFIG, "--verify-backup needs etcd on the PATH; install it"));
         }
-        return RestoreCommand.find(installed);
+        RestoreCommand command = RestoreCommand.find(installed);
+        command.checkCanRestore(backup);
+        return command;
     }
 
     private Path folderFor(Backup backup) throws IOException {

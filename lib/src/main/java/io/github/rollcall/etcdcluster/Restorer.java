@@ -8,21 +8,17 @@ import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseEx
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseSummary;
 import io.github.rollcall.etcdcluster.internal.decide.Decision;
-import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.ProgramOutput;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.etcdcluster.internal.program.RestoreRun;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** Downloads a backup, restores it in a {@link RestoreStaging} area, and moves it into place. Not thread-safe. */
 @NullMarked
 final class Restorer implements AutoCloseable {
-    /** How much of the restore command's output is read for an error message, in bytes. */
-    private static final int LONGEST_OUTPUT = 64 * 1024;
-
-    private static final int LONGEST_REASON = 300;
-
     /** Restored data that is ready to be moved into place. The token identifies the backup and the bump. */
     private record Staged(String token, String initialCluster, RestoreStaging area, DatabaseSummary data) {}
 
@@ -79,14 +70,7 @@ final class Restorer implements AutoCloseable {
 
     /** Returns the smallest revision bump that this node would apply. Throws a configuration error if it cannot restore the backup. */
     long bumpFor(Backup backup) {
-        EtcdVersion own = command().version();
-        Optional<EtcdVersion> writer = EtcdVersion.find(backup.etcdVersion());
-        if (writer.isPresent() && own.isBefore(writer.get().series())) {
-            throw new RollcallException(
-                    ExitCode.CONFIG,
-                    "backup " + backup.key() + " was taken from etcd " + writer.get() + ", but this node has " + own
-                            + "; install etcd " + writer.get().seriesName());
-        }
+        command().checkCanRestore(backup);
         preflight.checkQuota(backup.size(), "backup " + backup.key());
         return command().bump();
     }
@@ -124,7 +108,7 @@ final class Restorer implements AutoCloseable {
             DatabaseSummary data;
             try {
                 data = download(backup, area.snapshot());
-                run(arguments(view, restore, area), area.output(), backup);
+                run(view, restore, area);
                 area.seal();
             } catch (IOException | RuntimeException e) {
                 area.close();
@@ -146,66 +130,41 @@ final class Restorer implements AutoCloseable {
             throw new RollcallException(
                     ExitCode.DATA, "the backup " + backup.key() + " is damaged: " + e.getMessage(), e);
         } catch (RollcallException failure) {
-            if (failure.exit() != ExitCode.DATA) {
-                throw failure;
-            }
-            throw new RollcallException(
-                    ExitCode.DATA,
-                    failure.getMessage() + ". Nothing was restored. To restore an older backup, choose one with"
-                            + " --list-backups and use --restore KEY on every node",
-                    failure);
+            throw failure.exit() == ExitCode.DATA ? damaged(String.valueOf(failure.getMessage()), failure) : failure;
         }
     }
 
-    private static List<String> arguments(ClusterView view, Decision.Restore restore, RestoreStaging area) {
-        List<String> arguments = new ArrayList<>(List.of(
-                "snapshot",
-                "restore",
-                area.snapshot().toString(),
-                "--data-dir=" + area.dataDir(),
-                "--name=" + view.id(),
-                "--initial-advertise-peer-urls=" + view.peerUrl(),
-                "--initial-cluster=" + restore.initialCluster(),
-                "--initial-cluster-token=" + view.foundingToken()));
-        area.walDir().ifPresent(wal -> arguments.add("--wal-dir=" + wal));
-        if (restore.origin().bump() > 0) {
-            arguments.add("--bump-revision=" + restore.origin().bump());
-            arguments.add("--mark-compacted");
-        }
-        return arguments;
-    }
-
-    private void run(List<String> arguments, Path output, Backup backup) throws IOException {
-        String program = command().program();
-        Process process = installed
-                .command(program, arguments)
-                .orElseThrow(() -> new IOException(program + " is no longer on the PATH"))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        shutdown.onRequest(process::destroyForcibly);
-        int exit = process.onExit().join().exitValue();
-        if (exit != 0) {
-            // The digest was verified, so the cause is probably local and repairable, such as a full disk.
-            throw new RollcallException(
-                    ExitCode.TEMPORARY,
-                    program + " could not restore " + backup.key() + " (exit code " + exit + "): " + reason(output));
+    private void run(ClusterView view, Decision.Restore restore, RestoreStaging area) throws IOException {
+        RestoreRun.Target target = new RestoreRun.Target(
+                area.dataDir(),
+                area.walDir(),
+                view.id(),
+                view.peerUrl(),
+                restore.initialCluster(),
+                view.foundingToken(),
+                restore.origin().bump());
+        try {
+            new RestoreRun(installed, command(), shutdown)
+                    .restore(
+                            area.snapshot(),
+                            target,
+                            new ProgramOutput(area.output()),
+                            ProcessBuilder::start,
+                            Optional.empty());
+        } catch (RollcallException e) {
+            String key = restore.origin().backup().key();
+            throw e.exit() == ExitCode.DATA
+                    ? damaged("the backup " + key + " is damaged: " + e.getMessage(), e)
+                    : new RollcallException(e.exit(), "the backup " + key + " was not restored: " + e.getMessage(), e);
         }
     }
 
-    /** Returns the command's error line, or else its last line. */
-    private static String reason(Path output) throws IOException {
-        try (InputStream in = Files.newInputStream(output)) {
-            List<String> lines = new String(in.readNBytes(LONGEST_OUTPUT), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .toList();
-            String line = lines.stream()
-                    .filter(text -> text.startsWith("Error:") || text.startsWith("panic:"))
-                    .findFirst()
-                    .orElse(lines.isEmpty() ? "no output" : lines.get(lines.size() - 1));
-            return line.substring(0, Math.min(line.length(), LONGEST_REASON));
-        }
+    private static RollcallException damaged(String problem, RollcallException cause) {
+        return new RollcallException(
+                ExitCode.DATA,
+                problem + ". Nothing was restored. To restore an older backup, choose one with --list-backups and use"
+                        + " --restore KEY on every node",
+                cause);
     }
 
     /** Moves the staged data into place, and returns its revision. From then on this node is a member with data. */

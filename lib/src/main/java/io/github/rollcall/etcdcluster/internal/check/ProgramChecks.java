@@ -44,17 +44,11 @@ public record ProgramChecks(Map<String, String> variables) {
         RestoreCommand command;
         try {
             command = RestoreCommand.find(new InstalledEtcd(variables));
+            backup.ifPresent(command::checkCanRestore);
         } catch (RollcallException e) {
             return Finding.failed(e);
         }
         String found = command.program() + " " + command.version();
-        Optional<EtcdVersion> writer = backup.flatMap(chosen -> EtcdVersion.find(chosen.etcdVersion()));
-        if (writer.isPresent() && command.version().isBefore(writer.get().series())) {
-            return Finding.failed(
-                    ExitCode.CONFIG,
-                    found + " cannot restore a backup from etcd " + writer.get(),
-                    "install etcd " + writer.get().seriesName());
-        }
         return command.bump() > 0
                 ? Finding.ok(found + " is on the PATH")
                 : Finding.warning(

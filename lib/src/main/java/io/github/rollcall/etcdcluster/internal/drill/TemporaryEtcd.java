@@ -4,7 +4,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseSummary;
 import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.program.ProgramOutput;
 import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.etcdcluster.internal.program.RestoreRun;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -19,10 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,17 +41,6 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     /** The key and the end of the range are one zero byte in Base64, which selects all keys. */
     private static final String COUNT_ALL = "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"count_only\":true}";
 
-    /** Failures with these messages are caused by the host, and say nothing about the backup. */
-    private static final Pattern HOST_FAULT = Pattern.compile(
-            "no space left|quota exceeded|file too large|read-only file system|cannot allocate memory"
-                    + "|out of memory|address already in use|permission denied|too many open files|unsupported|input/output error");
-
-    /** The snapshot has passed the checks of its digest and its structure, so only these messages are evidence of damage. */
-    private static final Pattern DAMAGE = Pattern.compile("panic|corrupt|checksum|sha256|invalid database|unmarshal");
-
-    /** Exit codes above this one report a signal, such as that of the kernel's out-of-memory killer. */
-    private static final int SIGNALLED = 128;
-
     /**
      * What etcd serves from a backup.
      *
@@ -68,21 +57,21 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
      */
     public Contents serve(Path snapshot, DatabaseSummary expected) throws IOException {
         Path data = workspace.file("data");
-        String restore = command.program();
         // The peer URL only names the member. The port that etcd listens on is chosen by the kernel.
-        Process restoring = start(
-                restore,
-                "snapshot",
-                "restore",
-                snapshot.toString(),
-                "--data-dir=" + data,
-                "--name=" + NAME,
-                "--initial-cluster=" + NAME + "=" + url(0),
-                "--initial-advertise-peer-urls=" + url(0),
-                "--initial-cluster-token=" + UUID.randomUUID());
-        int exit = awaitRestore(restoring);
-        if (exit != 0) {
-            throw failure(restore + " cannot restore it", exit);
+        String peerUrl = url(0).toString();
+        RestoreRun.Target target = new RestoreRun.Target(
+                data,
+                Optional.empty(),
+                NAME,
+                peerUrl,
+                NAME + "=" + peerUrl,
+                UUID.randomUUID().toString(),
+                0);
+        try {
+            new RestoreRun(installed, command, shutdown)
+                    .restore(snapshot, target, output(), workspace::start, Optional.of(START_TIMEOUT));
+        } finally {
+            workspace.exited();
         }
         URI client = url(freePort());
         Process etcd = start(
@@ -98,20 +87,9 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
             throw new RollcallException(
                     ExitCode.CONFIG,
                     "etcd serves revision %s, but the backup has revision %s; check the installation of %s"
-                            .formatted(served.revision(), expected.revision(), restore));
+                            .formatted(served.revision(), expected.revision(), command.program()));
         }
         return served;
-    }
-
-    private int awaitRestore(Process restoring) throws IOException {
-        long start = shutdown.nanoTime();
-        while (restoring.isAlive()) {
-            if (shutdown.nanoTime() - start >= START_TIMEOUT.toNanos() || !shutdown.sleepUnlessStopped(POLL)) {
-                throw new RollcallException(
-                        ExitCode.TEMPORARY, command.program() + " did not finish: " + workspace.reason());
-            }
-        }
-        return workspace.await(restoring);
     }
 
     private Contents awaitContents(Process etcd, URI client, DatabaseSummary data) throws IOException {
@@ -119,13 +97,14 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
         while (shutdown.nanoTime() - start < START_TIMEOUT.toNanos() && shutdown.sleepUnlessStopped(POLL)) {
             Optional<Contents> contents = read(client, data);
             if (!etcd.isAlive()) {
-                throw failure("etcd cannot start from it", workspace.await(etcd));
+                workspace.exited();
+                throw output().failure("etcd cannot start from it", etcd.exitValue());
             }
             if (contents.isPresent()) {
                 return contents.get();
             }
         }
-        throw new RollcallException(ExitCode.TEMPORARY, "the temporary etcd did not start: " + workspace.reason());
+        throw new RollcallException(ExitCode.TEMPORARY, "the temporary etcd did not start: " + output().reason());
     }
 
     /** Returns empty while etcd is starting. */
@@ -167,19 +146,11 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     }
 
     private Process start(String program, String... arguments) throws IOException {
-        return workspace.start(installed
-                .command(program, List.of(arguments))
-                .orElseThrow(() -> new IOException(program + " is no longer on the PATH")));
+        return workspace.start(output().redirect(installed.require(program, List.of(arguments))));
     }
 
-    private RollcallException failure(String problem, int exit) throws IOException {
-        String reason = workspace.reason();
-        String words = reason.toLowerCase(Locale.ROOT);
-        boolean isDamage = exit <= SIGNALLED
-                && !HOST_FAULT.matcher(words).find()
-                && DAMAGE.matcher(words).find();
-        return new RollcallException(
-                isDamage ? ExitCode.DATA : ExitCode.TEMPORARY, problem + " (exit code " + exit + "): " + reason);
+    private ProgramOutput output() {
+        return new ProgramOutput(workspace.file("output"));
     }
 
     private static URI url(int port) {

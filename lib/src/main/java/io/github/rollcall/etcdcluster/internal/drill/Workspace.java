@@ -2,12 +2,10 @@ package io.github.rollcall.etcdcluster.internal.drill;
 
 import io.github.rollcall.tool.Log;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,9 +23,6 @@ public final class Workspace implements AutoCloseable {
             [ -z "$pid" ] || kill -9 "$pid"
             rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; }
             """;
-
-    private static final int MAX_OUTPUT_BYTES = 256 * 1024;
-    private static final int MAX_REASON_CHARS = 400;
 
     private final Path folder;
     private final Process janitor;
@@ -55,10 +50,7 @@ public final class Workspace implements AutoCloseable {
 
     /** Starts a program. The previous one must have exited. */
     synchronized Process start(ProcessBuilder program) throws IOException {
-        Process process = program.directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(file("output").toFile())
-                .start();
+        Process process = program.directory(folder.toFile()).start();
         try {
             tellJanitor(String.valueOf(process.pid()));
         } catch (IOException e) {
@@ -68,26 +60,9 @@ public final class Workspace implements AutoCloseable {
         return process;
     }
 
-    /** Waits until a program has exited, and returns its exit code. */
-    int await(Process process) throws IOException {
-        int exit = process.onExit().join().exitValue();
+    /** Records that the program has exited, so that its process ID is not killed later. */
+    void exited() throws IOException {
         tellJanitor("");
-        return exit;
-    }
-
-    /** Returns the error line of the last program, or else its last line. */
-    String reason() throws IOException {
-        try (InputStream in = Files.newInputStream(file("output"))) {
-            List<String> lines = new String(in.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .toList();
-            String line = lines.stream()
-                    .filter(text -> text.startsWith("Error:") || text.startsWith("panic:"))
-                    .findFirst()
-                    .orElse(lines.isEmpty() ? "no output" : lines.get(lines.size() - 1));
-            return line.substring(0, Math.min(line.length(), MAX_REASON_CHARS));
-        }
     }
 
     /** Kills the program and deletes the folder. */

@@ -69,6 +69,11 @@ public final class InstalledEtcd {
                 .map(file -> builder(file, arguments));
     }
 
+    /** Like {@link #command}, for a program that was found before. */
+    public ProcessBuilder require(String program, List<String> arguments) throws IOException {
+        return command(program, arguments).orElseThrow(() -> new IOException(program + " is no longer on the PATH"));
+    }
+
     private ProcessBuilder builder(Path program, List<String> arguments) {
         List<String> line = new ArrayList<>(List.of(program.toString()));
         line.addAll(arguments);

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.internal.program;
 
+import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
@@ -49,6 +50,18 @@ public record RestoreCommand(String program, EtcdVersion version) {
         throw new RollcallException(
                 isTemporary ? ExitCode.TEMPORARY : ExitCode.CONFIG,
                 "a restore needs " + needed + " on the PATH; " + reason);
+    }
+
+    /** Throws a configuration error if the backup was taken from a newer minor version of etcd. */
+    public void checkCanRestore(Backup backup) {
+        EtcdVersion.find(backup.etcdVersion())
+                .filter(writer -> version.isBefore(writer.series()))
+                .ifPresent(writer -> {
+                    throw new RollcallException(
+                            ExitCode.CONFIG,
+                            "backup %s was taken from etcd %s, but this host has %s %s; install etcd %s"
+                                    .formatted(backup.key(), writer, program, version, writer.seriesName()));
+                });
     }
 
     private boolean canRestore() {
