@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.MemberDatabase;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -100,7 +102,7 @@ record DataDirectory(
     private static boolean hasMembers(Path db) throws IOException {
         try {
             return !MemberDatabase.members(db).isEmpty();
-        } catch (RuntimeException damaged) {
+        } catch (DamagedDatabaseException | RuntimeException damaged) {
             return true;
         }
     }
@@ -157,7 +159,7 @@ record DataDirectory(
         try {
             String json = "[" + String.join(",", MemberDatabase.members(db)) + "]";
             return EtcdMembership.ofPeer(Long.toHexString(clusterId), json);
-        } catch (IOException | RuntimeException notRead) {
+        } catch (IOException | DamagedDatabaseException | RuntimeException notRead) {
             // What the other members list is asked first; this is for where none answers.
             Log.of(db.toString()).trace(notRead);
             return new EtcdMembership(clusterId, List.of());

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.MemberDatabase;
+import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
 import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
 import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
 import io.github.rollcall.harness.EtcdLab;
@@ -94,7 +97,7 @@ class ParserPropertiesTest {
         }
         db.putShort(14 * PAGE + 8, (short) 2);
 
-        assertRefused(db, "pages");
+        assertRefused(db, "page 2");
     }
 
     @Test
@@ -105,23 +108,41 @@ class ParserPropertiesTest {
             db.putInt(2 * PAGE + element * 16 + 8, 150_000 + element);
         }
 
-        assertRefused(db, "bytes");
+        assertRefused(db, "page 2");
+    }
+
+    /** A crash can leave the newer meta page half written. etcd then uses the older one. */
+    @Test
+    void aMetaPageWithAWrongChecksumIsIgnored() throws IOException, DamagedDatabaseException {
+        byte[] db = TestDatabase.of(7, 100);
+        db[PAGE + 32] = 99;
+
+        assertThat(MemberDatabase.members(Files.write(folder.resolve("db"), db)))
+                .isEmpty();
+
+        db[32] = 99;
+        assertRefused(ByteBuffer.wrap(db), "no valid meta page");
     }
 
     /** Returns an empty bbolt file whose root is page 2. */
     private static ByteBuffer database(int pages) {
-        ByteBuffer db = ByteBuffer.allocate(pages * PAGE).order(ByteOrder.LITTLE_ENDIAN);
-        return db.putInt(24, PAGE).putLong(PAGE + 32, 2);
+        byte[] valid = TestDatabase.of(1, (pages - 4) * PAGE);
+        ByteBuffer db =
+                ByteBuffer.allocate(pages * PAGE).order(ByteOrder.LITTLE_ENDIAN).put(valid, 0, 2 * PAGE);
+        for (int page = 2; page < pages; page++) {
+            db.putLong(page * PAGE, page);
+        }
+        return db;
     }
 
-    private void assertRefused(ByteBuffer db, String unit) throws IOException {
+    private void assertRefused(ByteBuffer db, String fault) throws IOException {
         byte[] bytes = new byte[db.capacity()];
         db.get(0, bytes);
         Path file = Files.write(folder.resolve("db"), bytes);
 
         assertThatThrownBy(() -> MemberDatabase.members(file))
-                .hasMessageStartingWith("the member list has more than")
-                .hasMessageEndingWith(unit);
+                .isInstanceOf(DamagedDatabaseException.class)
+                .hasMessageContaining(fault);
     }
 
     @Test

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class BoltTree {
     /** Receives the content of the top-level buckets. */
     interface Visitor {
-        void bucket(String name);
+        /** Returns true if the content of a top-level bucket is to be visited. */
+        boolean enter(String bucket);
 
         /** The value is not read, because it can be large. It is at this position of the file. */
         void entry(String bucket, byte[] key, long position, long length) throws IOException, DamagedDatabaseException;
@@ -61,8 +62,14 @@ final class BoltTree {
         this.visitor = visitor;
     }
 
-    void walk() throws IOException, DamagedDatabaseException {
+    /** Visits the buckets that the visitor selects. */
+    void walkBuckets() throws IOException, DamagedDatabaseException {
         walk(page(meta.root()), new Place(null, 0), null, null);
+    }
+
+    /** Also checks that every page is used or free, so the visitor must select all buckets. */
+    void walk() throws IOException, DamagedDatabaseException {
+        walkBuckets();
         if (meta.freelist() != BoltMeta.NO_FREELIST) {
             claimFreePages(page(meta.freelist()));
             int lost = seen.nextClearBit(META_PAGES);
@@ -125,10 +132,9 @@ final class BoltTree {
             return;
         }
         String name = new String(key, StandardCharsets.UTF_8);
-        if (place.bucket == null) {
-            visitor.bucket(name);
+        if (place.bucket != null || visitor.enter(name)) {
+            walk(rootOfBucket(node, position, position + length), place.inside(name), null, null);
         }
-        walk(rootOfBucket(node, position, position + length), place.inside(name), null, null);
     }
 
     private Node rootOfBucket(Node parent, long start, long end) throws IOException, DamagedDatabaseException {

@@ -78,8 +78,9 @@ public final class DatabaseCheck implements BoltTree.Visitor {
     }
 
     @Override
-    public void bucket(String name) {
-        buckets.add(name);
+    public boolean enter(String bucket) {
+        buckets.add(bucket);
+        return true;
     }
 
     @Override
