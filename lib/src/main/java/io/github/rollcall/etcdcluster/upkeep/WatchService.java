@@ -75,7 +75,7 @@ public final class WatchService {
                 EtcdConnection etcd = cluster.etcd().connect(List.of(local.url()), LocalMember.TIMEOUT);
                 Coordination coordination = new Coordination(etcd, local, me.id(), threads);
                 ClusterSurvey survey = new ClusterSurvey(
-                        () -> roster(local), new Certificates(cluster.etcd(), options.variables()), aws);
+                        () -> roster(local), local::check, new Certificates(cluster.etcd(), options.variables()), aws);
                 lifecycle) {
             ChangeHistory history = new ChangeHistory();
             Optional<BackupSchedule> schedule = backups.map(

@@ -6,15 +6,24 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.Certificates;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey.Roster;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.MemberHealth;
+import io.github.rollcall.etcdcluster.upkeep.internal.health.Risk;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.process.Status.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +59,28 @@ class WatchHealthTest {
             assertThat(watcher.aws.calls("DescribeAutoScalingInstances with member.2"))
                     .as("the zones are looked up once")
                     .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aMemberThatHasLeftSinceTheLastListIsNoFailure() {
+        try (EtcdLab lab = EtcdLab.cluster(2)) {
+            Node staying = lab.nodes().get(0);
+            Node leaving = lab.nodes().get(1);
+            Supplier<Roster> list = () -> new Roster(
+                    staying.etcd().cluster().members().members(),
+                    staying.status().memberId());
+            AtomicReference<Roster> roster = new AtomicReference<>(list.get());
+            Certificates none = new Certificates(new EtcdOptions(), Map.of());
+            try (ClusterSurvey survey = new ClusterSurvey(roster::get, () -> roster.set(list.get()), none, null)) {
+                assertThat(leaving.tool("--leave").run().exit()).isZero();
+                leaving.kill();
+
+                survey.checkMembers();
+
+                assertThat(survey.risks()).extracting(Risk::level).containsExactly(Level.WARNING);
+                assertThat(survey.outlook().members()).singleElement().matches(MemberHealth::isServing);
+            }
         }
     }
 

@@ -44,6 +44,7 @@ public final class ClusterSurvey implements AutoCloseable {
     }
 
     private final Supplier<Roster> roster;
+    private final Runnable refresh;
     private final MemberProbe probe;
     private final MemberZones zones;
     private final Certificates certificates;
@@ -58,11 +59,13 @@ public final class ClusterSurvey implements AutoCloseable {
      * Makes no request.
      *
      * @param roster returns the members to observe
+     * @param refresh makes the roster current
      * @param certificates reads the certificates, and has the options for connections to the members
      * @param aws looks up the zones
      */
-    public ClusterSurvey(Supplier<Roster> roster, Certificates certificates, AwsClients aws) {
+    public ClusterSurvey(Supplier<Roster> roster, Runnable refresh, Certificates certificates, AwsClients aws) {
         this.roster = roster;
+        this.refresh = refresh;
         this.probe = new MemberProbe(certificates.etcd());
         this.zones = new MemberZones(aws);
         this.certificates = certificates;
@@ -72,6 +75,11 @@ public final class ClusterSurvey implements AutoCloseable {
     public Duration checkMembers() {
         List<EtcdMember> members = roster.get().members();
         List<MemberHealth> found = probe.probe(members);
+        if (found.stream().anyMatch(this::isNewFailure)) {
+            // A member that leaves in order hands over the leadership and exits. Neither is a failure.
+            refresh.run();
+            found = probe.probe(roster.get().members());
+        }
         // A member that has left during the probe is not a failure.
         List<EtcdMember> current = roster.get().members();
         found.stream().filter(health -> current.contains(health.member())).forEach(this::logChange);
@@ -120,6 +128,11 @@ public final class ClusterSurvey implements AutoCloseable {
     @Override
     public void close() {
         probe.close();
+    }
+
+    private boolean isNewFailure(MemberHealth health) {
+        MemberHealth before = states.get(health.member().id());
+        return health.state().level() == Level.ERROR && (before == null || before.state() != health.state());
     }
 
     private void logChange(MemberHealth health) {
