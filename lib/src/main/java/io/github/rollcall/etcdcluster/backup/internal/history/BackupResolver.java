@@ -118,7 +118,7 @@ public final class BackupResolver {
         }
         // A requester that knows only its name can be either of two groups with that name.
         boolean isNamesake = theirs.mayBe(group) && theirs.isElsewhereThan(ours);
-        return lineage.replaces(other, own) || (isNamesake && !lineage.replaces(own, other));
+        return lineage.replaces(other, own) || isNamesake;
     }
 
     private boolean isSuccessor(History later, History earlier) {

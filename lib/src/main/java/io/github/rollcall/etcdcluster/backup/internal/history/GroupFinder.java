@@ -82,12 +82,16 @@ public final class GroupFinder implements Groups {
     }
 
     private Succession.Group assumed() {
-        return new Succession.Group(configured.map(this::identify).orElse(GroupId.UNKNOWN), false);
+        return new Succession.Group(configured.map(this::inOwnRegion).orElse(GroupId.UNKNOWN), false);
     }
 
     /** The members were found in the configured region, so only the account is missing if the group cannot be described. */
     private GroupId identify(String name) {
-        return described(name).orElseGet(() -> GroupId.named(name).in(clients.region(), ""));
+        return described(name).orElseGet(() -> inOwnRegion(name));
+    }
+
+    private GroupId inOwnRegion(String name) {
+        return GroupId.named(name).in(clients.region(), "");
     }
 
     private Optional<GroupId> described(String name) {
