@@ -37,20 +37,26 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class EtcdLab implements AutoCloseable {
     private static final Set<Integer> OCTETS = ConcurrentHashMap.newKeySet();
 
-    private final Moto moto = Moto.shared();
+    private final Moto moto;
     private final Path folder;
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
 
     /** The group's name. */
-    public final String group = Moto.name("etcd");
+    public final String group;
     /** AWS, as the nodes see it. */
-    public final AwsProxy aws = AwsProxy.before(moto);
+    public final AwsProxy aws = AwsProxy.before(Moto.shared());
 
     private final int clientPort = Servers.freePort();
     private final int peerPort = Servers.freePort();
     private final Tls tls;
 
     private EtcdLab(int desired, boolean withTls) {
+        this(Moto.shared(), Moto.name("etcd"), desired, withTls);
+    }
+
+    private EtcdLab(Moto moto, String group, int desired, boolean withTls) {
+        this.moto = moto;
+        this.group = group;
         try {
             folder = Files.createTempDirectory("rollcall-etcd");
         } catch (IOException e) {
@@ -72,6 +78,11 @@ public final class EtcdLab implements AutoCloseable {
     /** The same, with TLS and client certificates on both ports. */
     public static EtcdLab withTls(int desired) {
         return new EtcdLab(desired, true);
+    }
+
+    /** Returns a group of one instance with this group's name in another region. Its tools need that region too. */
+    public EtcdLab namesakeIn(String region) {
+        return new EtcdLab(moto.in(region), group, 1, false);
     }
 
     /** A group of that size that is a cluster already. */

@@ -34,6 +34,7 @@ public final class Moto implements AutoCloseable {
 
     private final ProcessHandle process;
     private final URI url;
+    private final String region;
 
     /** Clients of the services, with a key that may do everything. */
     public final ElasticLoadBalancingClient elb;
@@ -44,6 +45,11 @@ public final class Moto implements AutoCloseable {
     public final Route53Client route53;
 
     private Moto(ProcessHandle process, URI url) {
+        this(process, url, REGION);
+    }
+
+    private Moto(ProcessHandle process, URI url, String region) {
+        this.region = region;
         this.process = process;
         this.url = url;
         elb = client(ElasticLoadBalancingClient.builder());
@@ -75,6 +81,11 @@ public final class Moto implements AutoCloseable {
         return new Moto(null, url);
     }
 
+    /** Returns the same server with clients for another region. */
+    public Moto in(String otherRegion) {
+        return new Moto(null, url, otherRegion);
+    }
+
     /** Where it listens; for {@code AWS_ENDPOINT_URL}. */
     public URI url() {
         return url;
@@ -87,7 +98,7 @@ public final class Moto implements AutoCloseable {
 
     /** A client of any service with a given key. */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder, AwsCredentials key) {
-        return builder.region(Region.of(REGION))
+        return builder.region(Region.of(region))
                 .endpointOverride(url)
                 .credentialsProvider(StaticCredentialsProvider.create(key))
                 .httpClientBuilder(UrlConnectionHttpClient.builder())

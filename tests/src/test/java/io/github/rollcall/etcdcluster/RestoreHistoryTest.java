@@ -21,10 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests with real etcd that a restore returns the right data or refuses. {@code HistoryCampaignTest} combines the faults. */
 @Order(3)
 class RestoreHistoryTest {
+    private static final String[] KEEP_ONE = {"--keep-last=1", "--keep-hourly=0", "--keep-daily=0", "--keep-weekly=0"};
+
     private final RestoreLab lab = new RestoreLab(EtcdLab.cluster(1));
     private final Node first = lab.group.nodes().get(0);
 
@@ -93,6 +97,8 @@ class RestoreHistoryTest {
         try (RestoreLab renamed = lab.withSameStore(EtcdLab.of(1))) {
             Node node = renamed.group.nodes().get(0);
             assertExit(renamed.tool(node, "--restore", "latest").run(), 78, "that group still exists");
+            assertExit(renamed.tool(node, "--verify-backup", "latest").run(), 78, "that group still exists");
+            assertThat(renamed.tool(node, "--backup", "--check").run().out()).contains("that group still exists");
             assertExit(renamed.tool(node, "--restore", key, "--wait", "0s").run(), 75, "still responds");
 
             first.kill();
@@ -103,6 +109,78 @@ class RestoreHistoryTest {
             assertThat(renamed.tool(node, "--backup").run().err())
                     .contains("stored")
                     .doesNotContain("another cluster");
+        }
+    }
+
+    @Test
+    void aDrillInAnotherRegionDoesNotReplaceProductionsData() {
+        lab.writeAndBackUp("/data/a");
+        try (RestoreLab drill = lab.namesake()) {
+            first.stop();
+            Run restore =
+                    drill.start(drill.group.nodes(), "--restore", "latest").get(0);
+            assertThat(restore.err()).contains("a copy of another group's data", Moto.REGION);
+            first.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
+            drill.writeAndBackUp("/data/drill");
+
+            lab.group.awaitQuorum();
+            lab.group.write("/data/b");
+            Run backup = lab.tool(first, "--backup").args(KEEP_ONE).run();
+            assertThat(backup.err()).contains("another cluster's backups", "eu-west-1", "deleted an expired backup");
+            drill.writeAndBackUp("/data/later");
+
+            lab.start(lab.loseEverything(1), "--restore", "latest");
+            lab.assertEveryMemberHas("/data/a", "/data/b");
+        }
+    }
+
+    @Test
+    void aGroupWithItsOwnPrefixCanCopyARunningCluster() {
+        String key = lab.writeAndBackUp("/data/a");
+        try (RestoreLab staging = lab.withPrefix(EtcdLab.of(1), "staging")) {
+            Node node = staging.group.nodes().get(0);
+            assertThat(dryRunOf040(staging, node, lab.url(key))).isEqualTo(75);
+            Run run = staging.start(List.of(node), "--restore", lab.url(key)).get(0);
+
+            assertThat(run.err()).contains("a copy of another group's data", lab.group.group);
+            staging.assertEveryMemberHas("/data/a");
+
+            staging.group.detach(node);
+            Node next = staging.group.scale(1).get(0);
+            Run again = staging.tool(next, "--restore", lab.url(key), "--wait", "0s")
+                    .run();
+            assertExit(again, 75, node.id + " (");
+            assertThat(again.err()).contains("stop or terminate the instance");
+        }
+    }
+
+    @Test
+    void anArchivedRecordDoesNotBlockARestore() {
+        lab.writeAndBackUp("/data/a");
+        lab.start(lab.loseEverything(1), "--restore", "latest");
+        String key = lab.writeAndBackUp("/data/b");
+        lab.keys().stream().filter(name -> name.endsWith(".json")).forEach(lab::archive);
+        List<Node> next = lab.loseEverything(1);
+
+        assertThat(dryRunOf040(lab, next.get(0), key)).isEqualTo(78);
+        assertExit(lab.tool(next.get(0), "--restore", key, "--dry-run").run(), 0, key);
+        lab.start(next, "--restore", "latest");
+        lab.assertEveryMemberHas("/data/a", "/data/b");
+    }
+
+    /** Version 0.3.0 recorded no policy, and version 0.4.0 had the fault. A null release is this checkout. */
+    @ParameterizedTest
+    @CsvSource({"V0_3_0, true", "V0_4_0, false", ", true"})
+    void aBackupByHandDoesNotMakeTheDaemonKeepLess(Release release, boolean keepsHistory) {
+        ToolRunner tool = release == null ? first.process() : first.own(release.tool("EtcdAwsCluster"));
+        var byHand = lab.onStore(tool).args("--backup").args(KEEP_ONE).run();
+        assertThat(byHand.exit()).as("%s", byHand).isZero();
+
+        try (var watch =
+                lab.onStore(tool).args("--watch", "--backup-every", "1s").start()) {
+            // The second backup starts after the first one was followed by retention.
+            watch.says("backup: stored", 2);
+            assertThat(lab.keys().contains(byHand.out().strip())).isEqualTo(keepsHistory);
         }
     }
 
@@ -170,10 +248,10 @@ class RestoreHistoryTest {
         lab.assertEveryMemberHas("/data/a");
     }
 
-    @Test
-    void version030ListsAndRestoresNewBackups() throws IOException {
-        ToolRunner release = Release.V0_3_0.tool("EtcdAwsCluster");
-
+    @ParameterizedTest
+    @CsvSource({"V0_3_0, 1", "V0_4_0, 2"})
+    void earlierReleasesRestoreNewBackups(Release version, int records) {
+        ToolRunner release = version.tool("EtcdAwsCluster");
         lab.writeAndBackUp("/data/a");
         Node second = lab.loseEverything(1).get(0);
         lab.start(List.of(second), "--restore", "latest");
@@ -187,9 +265,16 @@ class RestoreHistoryTest {
         assertThat(lab.keys())
                 .as("0.3.0 records no restore")
                 .filteredOn(name -> name.endsWith(".json"))
-                .hasSize(1);
+                .hasSize(records);
         third.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
         lab.assertEveryMemberHas("/data/a", "/data/b");
+    }
+
+    private static int dryRunOf040(RestoreLab lab, Node node, String backup) {
+        return lab.onStore(node.own(Release.V0_4_0.tool("EtcdAwsCluster")))
+                .args("--restore", backup, "--dry-run")
+                .run()
+                .exit();
     }
 
     private static void assertExit(Run run, int exit, String message) {

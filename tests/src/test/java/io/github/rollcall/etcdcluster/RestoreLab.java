@@ -27,6 +27,8 @@ final class RestoreLab implements AutoCloseable {
 
     private final S3Client s3 = Moto.shared().client(S3Client.builder());
     private final String bucket;
+    private String prefix = "etcd";
+    private String region = Moto.REGION;
 
     RestoreLab(EtcdLab group) {
         this(group, Moto.name("backups"));
@@ -41,6 +43,24 @@ final class RestoreLab implements AutoCloseable {
     /** Returns a lab in which another group uses this lab's bucket and prefix. */
     RestoreLab withSameStore(EtcdLab other) {
         return new RestoreLab(other, bucket);
+    }
+
+    /** Returns a lab in which another group has its own prefix in this lab's bucket. */
+    RestoreLab withPrefix(EtcdLab other, String otherPrefix) {
+        RestoreLab lab = withSameStore(other);
+        lab.prefix = otherPrefix;
+        return lab;
+    }
+
+    /** Returns a lab in which a group with the same name and backup URL runs in another region. */
+    RestoreLab namesake() {
+        RestoreLab lab = withSameStore(group.namesakeIn("eu-west-1"));
+        lab.region = "eu-west-1";
+        return lab;
+    }
+
+    String url(String key) {
+        return "s3://" + bucket + "/" + key;
     }
 
     List<String> keys() {
@@ -93,6 +113,12 @@ final class RestoreLab implements AutoCloseable {
         return group.scale(size);
     }
 
+    /** Moves an object to a storage class that cannot be read. */
+    void archive(String key) {
+        byte[] bytes = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key)).asByteArray();
+        s3.putObject(r -> r.bucket(bucket).key(key).storageClass("GLACIER"), RequestBody.fromBytes(bytes));
+    }
+
     /** Changes one byte in the middle of a stored backup. */
     void damage(String key) {
         var object = s3.getObjectAsBytes(r -> r.bucket(bucket).key(key));
@@ -105,7 +131,8 @@ final class RestoreLab implements AutoCloseable {
         return node.toolWithVariables()
                 .env("AWS_ENDPOINT_URL_S3", s3Proxy.url().toString())
                 .env("PATH", EtcdLab.pathWithEtcd())
-                .args("--backup-url", "s3://" + bucket + "/etcd")
+                .env("AWS_REGION", region)
+                .args("--backup-url", url(prefix))
                 .args(args);
     }
 
@@ -114,7 +141,8 @@ final class RestoreLab implements AutoCloseable {
     }
 
     ToolRunner onStore(ToolRunner tool) {
-        return tool.args("--backup-url", "s3://" + bucket + "/etcd")
+        return tool.args("--backup-url", url(prefix))
+                .env("AWS_REGION", region)
                 .env("AWS_ENDPOINT_URL_S3", s3Proxy.url().toString())
                 .env("PATH", EtcdLab.pathWithEtcd());
     }

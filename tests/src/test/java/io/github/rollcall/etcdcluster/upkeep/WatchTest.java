@@ -67,7 +67,9 @@ class WatchTest {
         assertThat(coordinators).hasSize(1);
         Watcher first = coordinators.get(0);
         eventually(all -> first.metric("rollcall_etcd_backup_age_seconds") < 900);
-        assertThat(first.get("/status.json")).contains(keys().get(0), "coordinator", nodes.get(0).id);
+        assertThat(first.get("/status.json"))
+                .contains(keys().get(0), "coordinator", nodes.get(0).id, "weekly=4, from the defaults");
+        first.run.says("retention policy in force");
 
         assertThat(first.run.signal("TERM").exit()).isZero();
         assertThat(lab.members()).as("a stop is not a departure").hasSize(3);
