@@ -32,7 +32,7 @@ Parameters:
     Default: 7
     MinValue: 2
   ExistingBucket:
-    Description: The backup bucket of an earlier stack, to restore its data. If this is empty, a new bucket is created.
+    Description: The backup bucket of an earlier stack, to restore its data. That stack must no longer run. If this is empty, a new bucket is created.
     Type: String
     Default: ''
 
