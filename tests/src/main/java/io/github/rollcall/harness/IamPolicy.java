@@ -33,15 +33,24 @@ public final class IamPolicy {
 
     /** Combines the policies with these names, such as {@code elb-presence}. */
     public static IamPolicy of(String... names) {
+        return of(Stream.of(names).map(IamPolicy::read).toList());
+    }
+
+    /** Reads a policy document. */
+    public static IamPolicy parse(String json) {
+        return of(List.of(JsonParser.parseString(json).getAsJsonObject()));
+    }
+
+    private static IamPolicy of(List<JsonObject> documents) {
         List<Statement> statements = new ArrayList<>();
-        for (String name : names) {
-            for (JsonElement element : read(name).getAsJsonArray("Statement")) {
+        for (JsonObject document : documents) {
+            for (JsonElement element : document.getAsJsonArray("Statement")) {
                 JsonObject statement = element.getAsJsonObject();
                 if (!statement.get("Effect").getAsString().equals("Allow")) {
-                    throw new IllegalArgumentException(name + " has a statement that does not allow");
+                    throw new IllegalArgumentException("this statement does not allow: " + statement);
                 }
                 statements.add(new Statement(
-                        statement.get("Sid").getAsString(),
+                        statement.has("Sid") ? statement.get("Sid").getAsString() : "",
                         strings(statement.get("Action")),
                         strings(statement.get("Resource")),
                         statement.has("Condition") ? statement.getAsJsonObject("Condition") : new JsonObject()));

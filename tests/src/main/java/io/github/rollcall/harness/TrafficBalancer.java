@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,11 +44,24 @@ public final class TrafficBalancer implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Set<Member> members = new LinkedHashSet<>();
     private final Map<Member, Long> deregisteredAt = new HashMap<>();
+    private final int groupPort;
+    private final ToIntBiFunction<String, Integer> loopbackPort;
     private Duration delay = Duration.ZERO;
     private int turn;
 
     /** Starts it, and makes the proxy send it the registration and health calls of every target group. */
     public TrafficBalancer(AwsProxy aws) {
+        this(aws, GROUP_PORT, (id, port) -> port);
+    }
+
+    /**
+     * Starts it for members that do not listen on the loopback address.
+     *
+     * @param loopbackPort returns the port on the loopback address that leads to a member's ID and port
+     */
+    public TrafficBalancer(AwsProxy aws, int groupPort, ToIntBiFunction<String, Integer> loopbackPort) {
+        this.groupPort = groupPort;
+        this.loopbackPort = loopbackPort;
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
@@ -105,8 +119,9 @@ public final class TrafficBalancer implements AutoCloseable {
             respond(exchange, 503, "no member");
             return;
         }
+        int port = loopbackPort.applyAsInt(member.get().id, member.get().port);
         HttpURLConnection backend = (HttpURLConnection)
-                URI.create("http://127.0.0.1:" + member.get().port).toURL().openConnection(Proxy.NO_PROXY);
+                URI.create("http://127.0.0.1:" + port).toURL().openConnection(Proxy.NO_PROXY);
         String body;
         try (InputStream in = backend.getInputStream()) {
             body = new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -130,7 +145,7 @@ public final class TrafficBalancer implements AutoCloseable {
             String prefix = "Targets.member." + i;
             named.add(new Member(
                     form.getOrDefault(prefix + ".Id", ""),
-                    Integer.parseInt(form.getOrDefault(prefix + ".Port", String.valueOf(GROUP_PORT)))));
+                    Integer.parseInt(form.getOrDefault(prefix + ".Port", String.valueOf(groupPort)))));
         }
         respond(
                 exchange,

@@ -21,7 +21,8 @@ public enum Release {
         this.commit = commit;
     }
 
-    static Release newest() {
+    /** Returns the last release. */
+    public static Release newest() {
         return values()[values().length - 1];
     }
 
@@ -81,7 +82,7 @@ public enum Release {
     }
 
     /** Writes this release's files into a folder. Skips the calling test in a copy without git history. */
-    Path export(Path folder) {
+    public Path export(Path folder) {
         ToolRunner.Run run = ToolRunner.command(
                         "sh", "-c", "mkdir -p \"$2\" && git -C \"$0\" archive \"$1\" | tar -x -C \"$2\"")
                 .args(ToolRunner.root().toString(), commit(), folder.toString())
