@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,15 @@ class CommandLinesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void everyBlockIsRunOrItIsKnownWhyNot(Page page) {
+        if (!page.listed("guide").isEmpty()) {
+            // That test fails if it leaves out a block.
+            assertThat(ToolRunner.root()
+                            .resolve("tests/src/test/java/io/github/rollcall/install/boot")
+                            .resolve(page.listed("guide").get(0) + ".java"))
+                    .content()
+                    .contains('"' + page.name() + '"');
+            return;
+        }
         List<String> blocks = new ArrayList<>();
         page.blocks().forEach(block -> blocks.add(block.lines().findFirst().orElse("")));
         List<String> skipped = page.listed("skip");
@@ -60,7 +70,8 @@ class CommandLinesTest {
         Pattern command = Pattern.compile("(?:^|[ /])((?<!apt-get |dnf )install|" + String.join("|", TOOLS) + ") (.*)");
         List<String> unknown = new ArrayList<>();
         for (String line : String.join("", page.blocks()).lines().toList()) {
-            if (line.startsWith("docker build") || page.name().matches("figures.md|library.md")) {
+            if (line.matches("docker build.*|sh /run/install\\.sh .*")
+                    || page.name().matches("figures.md|library.md")) {
                 continue;
             }
             for (MatchResult found : command.matcher(line).results().toList()) {

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  * <ul>
  *   <li>{@code run: FIRST LINE} names a code block that a test runs.
  *   <li>{@code skip: START OF FIRST LINE => REASON} names code blocks that are not run here.
+ *   <li>{@code guide: CLASS} names the test in {@code install.boot} that follows every block of a guide.
  *   <li>{@code skip-inline: COMMAND => REASON} names a command in running text that is not run here.
  * </ul>
  */

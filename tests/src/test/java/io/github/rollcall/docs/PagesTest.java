@@ -56,7 +56,7 @@ class PagesTest {
 
     static List<Path> pages() throws IOException {
         Path root = ToolRunner.root();
-        try (Stream<Path> docs = Files.list(root.resolve("docs"));
+        try (Stream<Path> docs = Files.walk(root.resolve("docs"));
                 Stream<Path> top = Files.list(root)) {
             return Stream.concat(docs, top)
                     .filter(file -> file.toString().endsWith(".md"))

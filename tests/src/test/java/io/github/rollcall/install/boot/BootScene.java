@@ -11,6 +11,7 @@ import io.github.rollcall.install.Publisher;
 import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -40,13 +41,18 @@ abstract class BootScene {
     @BeforeEach
     void createTheNetwork() throws IOException {
         Guest.whyNot().ifPresent(reason -> abort(reason));
-        moto = Moto.shared();
+        moto = account();
         aws = closedAfterwards(AwsProxy.before(moto));
         vpc = closedAfterwards(new Vpc());
         site = folder.resolve("site");
         web = closedAfterwards(new FaultyServer(site));
         mirror = closedAfterwards(new FaultyServer(Guest.MIRROR));
         url = vpc.expose(web.url());
+    }
+
+    /** Returns the AWS account. A scene that needs fixed names starts its own. */
+    Moto account() {
+        return Moto.shared();
     }
 
     @AfterEach
@@ -71,6 +77,25 @@ abstract class BootScene {
             }
         }
         new Publisher(ToolRunner.root(), Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
+    }
+
+    /** Gives a guest this machine's JDK, JBang's jars in {@code /opt/jbang}, and a mirror of Maven Central. */
+    void provideJdkAndJbang(Guest guest) throws IOException {
+        guest.bind(Path.of(System.getProperty("java.home")).toRealPath(), "/usr/lib/jvm/jdk")
+                .bind(ToolRunner.jbangsOwnJars(), "/opt/jbang")
+                .link("/usr/bin/java", "/usr/lib/jvm/jdk/bin/java")
+                .link("/usr/bin/javac", "/usr/lib/jvm/jdk/bin/javac")
+                .write(
+                        "/root/.m2/settings.xml",
+                        "<settings><mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>" + url
+                                + "/central</url></mirror></mirrors></settings>");
+        try (DirectoryStream<Path> configurations = Files.newDirectoryStream(Path.of("/etc"), "java-*")) {
+            configurations.forEach(configuration -> guest.bind(configuration, configuration.toString()));
+        }
+        Path central = Files.createDirectories(site).resolve("central");
+        if (!Files.exists(central)) {
+            Files.createSymbolicLink(central, Servers.repository());
+        }
     }
 
     /** Returns a published cloud-init file. */

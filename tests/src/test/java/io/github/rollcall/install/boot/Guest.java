@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -23,7 +24,7 @@ import org.awaitility.core.ConditionTimeoutException;
  * An instance: an overlay on the Debian image of {@code tests/servers guest}, booted by its own systemd in namespaces of its own.
  * Its only network is a {@link Vpc}, and cloud-init reads only a local seed.
  */
-final class Guest implements AutoCloseable {
+final class Guest implements Guide.Machine, AutoCloseable {
     /** The apt repository with the packages that the user data installs. */
     static final Path MIRROR = Servers.cache().resolve("guest/mirror");
 
@@ -170,6 +171,12 @@ final class Guest implements AutoCloseable {
         return this;
     }
 
+    /** Writes an executable file while the guest is off. */
+    Guest program(String path, String text) throws IOException {
+        Programs.write(create(path), text);
+        return this;
+    }
+
     /** Creates a symbolic link while the guest is off. */
     Guest link(String path, String target) throws IOException {
         Files.createSymbolicLink(create(path), Path.of(target));
@@ -267,15 +274,19 @@ final class Guest implements AutoCloseable {
     }
 
     /** Runs shell commands as root. */
-    Run run(String commands) {
-        long first = process.children().findFirst().orElseThrow().pid();
-        Run run = ToolRunner.command("nsenter", "-t", String.valueOf(first), "-m", "-p", "-u", "-i", "-n", "-r", "-w")
-                .args("env", "-i", "HOME=/root", PATH)
-                .args(environment.toArray(String[]::new))
-                .args("sh", "-c", commands)
-                .start();
+    @Override
+    public Run run(String commands) {
+        Run run = enter().args("sh", "-c", commands).start();
         run.exit(PATIENCE);
         return run;
+    }
+
+    /** Returns the command that runs its further arguments in the guest, as root. */
+    ToolRunner enter() {
+        long first = process.children().findFirst().orElseThrow().pid();
+        return ToolRunner.command("nsenter", "-t", String.valueOf(first), "-m", "-p", "-u", "-i", "-n", "-r", "-w")
+                .args("env", "-i", "HOME=/root", PATH)
+                .args(environment.toArray(String[]::new));
     }
 
     /** Runs shell commands that must all succeed, and returns their output. */
@@ -300,7 +311,8 @@ final class Guest implements AutoCloseable {
     }
 
     /** Returns the end of the logs, for the message of a failure. */
-    String logs() {
+    @Override
+    public String logs() {
         if (!process.isAlive()) {
             return "the guest is off";
         }

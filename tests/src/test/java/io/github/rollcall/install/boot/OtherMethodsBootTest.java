@@ -8,9 +8,7 @@ import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tests.Packed;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -23,20 +21,8 @@ class OtherMethodsBootTest extends WebScene {
 
     /** Provides this machine's JDK, JBang and Maven repository in place of their downloads. */
     private String withJbangFromHere(String recipe) throws Exception {
-        Path jbang = ToolRunner.jbangsOwnJars();
         publish();
-        guest.bind(Path.of(System.getProperty("java.home")).toRealPath(), "/usr/lib/jvm/jdk")
-                .bind(jbang, "/opt/jbang")
-                .link("/usr/bin/java", "/usr/lib/jvm/jdk/bin/java")
-                .link("/usr/bin/javac", "/usr/lib/jvm/jdk/bin/javac")
-                .write(
-                        "/root/.m2/settings.xml",
-                        "<settings><mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>" + url
-                                + "/central</url></mirror></mirrors></settings>");
-        try (DirectoryStream<Path> configurations = Files.newDirectoryStream(Path.of("/etc"), "java-*")) {
-            configurations.forEach(configuration -> guest.bind(configuration, configuration.toString()));
-        }
-        Files.createSymbolicLink(site.resolve("central"), Servers.repository());
+        provideJdkAndJbang(guest);
         Files.writeString(
                 site.resolve("jbang.sh"),
                 "mkdir -p $HOME/.jbang/bin && cat > $HOME/.jbang/bin/jbang <<'END'\n%sEND\nchmod 755 $HOME/.jbang/bin/jbang\n"

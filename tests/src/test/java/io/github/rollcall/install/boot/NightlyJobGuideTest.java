@@ -1,0 +1,60 @@
+package io.github.rollcall.install.boot;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.anyUrl;
+import static com.github.tomakehurst.wiremock.client.WireMock.containing;
+import static com.github.tomakehurst.wiremock.client.WireMock.ok;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.tomakehurst.wiremock.WireMockServer;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Follows the guide for a nightly job on a group of two instances. */
+class NightlyJobGuideTest extends GuideScene {
+    @Test
+    void aFailureIsReportedWithItsTextAndTheJobRunsOnce() throws Exception {
+        WireMockServer alerts =
+                new WireMockServer(options().bindAddress("127.0.0.1").dynamicPort());
+        alerts.start();
+        closedAfterwards(alerts::stop);
+        alerts.stubFor(post(anyUrl()).willReturn(ok()));
+        open("nightly-job.md", "web", guest -> {});
+        guide.with("PING_URL", vpc.expose(URI.create(alerts.baseUrl())) + "/report");
+        publishInPlaceOfTheReader("clustercron");
+        Guest existing = fleet.resize(1).instances().get(0).guest();
+
+        grantThePolicy();
+        guide.save(existing, "#!/bin/sh", "setup.sh");
+        guide.run(existing, "$ sh setup.sh");
+        guide.save(workstation, "#!/bin/sh", "setup.sh");
+        guide.run(workstation, "create-launch-template-version");
+        List<Guest> guests =
+                fleet.resize(2).instances().stream().map(Fleet.Instance::guest).toList();
+        for (Guest guest : guests) {
+            guest.awaitActive("clustercron@report.timer");
+            assertThat(guest.sh("systemctl show --value -p TimersCalendar clustercron@report.timer")
+                            .strip())
+                    .hasLineCount(1)
+                    .contains("OnCalendar=*-*-* 02:30:00 UTC");
+        }
+        Guest master = guests.get(0);
+        Guest other = guests.get(1);
+        guide.run(other, "--check-unit");
+
+        // The master has no such job, so the other instance takes it after the grace time.
+        guide.run(other, "systemctl start clustercron@drill", 1);
+        alerts.verify(postRequestedFor(urlPathEqualTo("/report/2")).withRequestBody(containing("/no/such/file")));
+        guide.run(master, "/cron drill");
+        guide.run(other, "clustercron forget");
+
+        guide.run(master, "systemctl start clustercron@report");
+        assertThat(guide.run(other, "systemctl start clustercron@report")).containsOnlyOnce(" ok");
+        alerts.verify(postRequestedFor(urlPathEqualTo("/report/0")).withRequestBody(containing("report sent")));
+        guide.assertFollowed();
+    }
+}
