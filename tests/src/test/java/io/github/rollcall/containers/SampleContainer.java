@@ -46,6 +46,11 @@ final class SampleContainer {
         return this;
     }
 
+    SampleContainer state(String state) {
+        listed.put("State", state);
+        return this;
+    }
+
     SampleContainer label(String name, String value) {
         listed.withObjectProperty("Labels").put(name, value);
         return this;

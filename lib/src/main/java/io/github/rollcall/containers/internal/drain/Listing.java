@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.internal.drain;
 
+import io.github.rollcall.containers.internal.rules.AnnounceLabels;
 import io.github.rollcall.containers.internal.rules.Announcement;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.membership.MemberKey;
@@ -42,7 +43,7 @@ public record Listing(Set<MemberKey> all, Optional<Set<MemberKey>> serving, bool
                         .filter(one -> !isSuperseded.test(publication, one))
                         .forEach(one -> serving.add(one.member()));
             } else {
-                isWaiting |= !publication.announcements().isEmpty();
+                isWaiting |= !publication.announcements().isEmpty() || (isAnnouncing && hidesItsTargets(publication));
             }
         }
         boolean isComplete = !isWaiting
@@ -50,5 +51,11 @@ public record Listing(Set<MemberKey> all, Optional<Set<MemberKey>> serving, bool
                 && published.containsAll(named)
                 && !(isAnnouncing && serving.isEmpty());
         return new Listing(all, isComplete ? Optional.of(serving) : Optional.empty(), !published.isEmpty());
+    }
+
+    /** Docker lists no ports for a container that is restarting, so only its labels show that it has a target. */
+    private static boolean hidesItsTargets(Publication publication) {
+        return !publication.container().state().equals("running")
+                && AnnounceLabels.asksForTarget(publication.container().listed());
     }
 }

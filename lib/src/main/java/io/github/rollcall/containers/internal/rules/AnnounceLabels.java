@@ -1,6 +1,7 @@
 package io.github.rollcall.containers.internal.rules;
 
 import io.github.rollcall.containers.internal.docker.ContainerPort;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
@@ -48,6 +49,13 @@ public final class AnnounceLabels {
         return labels.entrySet().stream()
                 .anyMatch(label ->
                         label.getKey().endsWith(SUFFIX) && label.getValue().contains("/single"));
+    }
+
+    /** Returns true if a container has a label for a target, whether or not the target can be resolved at the moment. */
+    public static boolean asksForTarget(ListedContainer container) {
+        return !container.isOneOff()
+                && OwnLabel.readAll(container.labels(), Set.of(), malformed -> {}).stream()
+                        .anyMatch(label -> label.kind() == OwnLabel.Kind.ANNOUNCE);
     }
 
     /** Returns the announcements of all valid targets. */
