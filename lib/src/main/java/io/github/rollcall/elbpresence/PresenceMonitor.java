@@ -1,5 +1,6 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -78,7 +79,8 @@ final class PresenceMonitor implements Monitored {
         Failure failure = activity.failure();
         MemberHealth health = activity.target().health();
         Level level = level(health, failure);
-        List<Status.Member> members = health.member() == null
+        boolean isMissing = failure != null && AwsErrors.isNotFound(failure.why());
+        List<Status.Member> members = health.member() == null || isMissing
                 ? List.of()
                 : List.of(new Status.Member(
                         health.member().toString(),
@@ -90,10 +92,20 @@ final class PresenceMonitor implements Monitored {
         return new Status.Subject(
                 activity.target().label(),
                 level,
-                health.member() == null ? health.word() : health.state().words(),
+                summary(health, failure),
                 members,
                 failure == null ? "" : failure.message(),
                 failure == null ? null : failure.retryAt());
+    }
+
+    private static String summary(MemberHealth health, @Nullable Failure failure) {
+        if (failure != null && AwsErrors.isNotFound(failure.why())) {
+            return "not found";
+        }
+        if (health.member() == null) {
+            return failure == null ? health.word() : "unknown";
+        }
+        return health.state().words();
     }
 
     private static Level level(MemberHealth health, @Nullable Failure failure) {

@@ -3,6 +3,8 @@ package io.github.rollcall.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.harness.ContainerTargetGroup;
@@ -315,6 +317,13 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
 
         metadata.targetState("InService");
         awaitAnnounced(key(API, web));
+        JsonNode members =
+                new ObjectMapper().readTree(http(run, "/status.json").body()).findValue("members");
+        assertThat(members)
+                .as("only lbmanager knows whether a member is registered")
+                .filteredOn(member -> member.get("name").asText().startsWith(API))
+                .singleElement()
+                .matches(member -> member.get("present").isNull());
 
         metadata.spotNotice("terminate", Instant.now().plus(Duration.ofMinutes(2)));
         awaitNoneAnnounced();

@@ -136,6 +136,15 @@ class ElbPresenceNoticesTest extends InstanceScene {
     }
 
     @Test
+    void thePageSaysThatAMissingTargetGroupIsNotFound() throws Exception {
+        int port = Servers.freePort();
+        started(watching("--target-group", "missing", "--http", "127.0.0.1:" + port))
+                .says("ready");
+
+        assertThat(get(port, "/").body()).contains(">not found</p>").doesNotContain("not checked yet");
+    }
+
+    @Test
     void theReasonAndTheDeadlineAreShownEverywhere() throws Exception {
         int port = Servers.freePort();
         Run run = started(watching("--http", "127.0.0.1:" + port)).says("ready");

@@ -42,7 +42,7 @@ public record ContainerView(
                 members.add(
                         claims.isSuperseded(publication, announcement)
                                 ? new Status.Member(name, false, false, Level.OK, "", Publisher.SUPERSEDED)
-                                : member(name, shared.getOrDefault(announcement.key(), lease)));
+                                : announced(name, shared.getOrDefault(announcement.key(), lease)));
             }
             presence.dnsNames().forEach(name -> members.add(member("DNS " + name, lease)));
         });
@@ -62,6 +62,14 @@ public record ContainerView(
     private static Status.Member member(String name, LeasedKeys lease) {
         boolean isWritten = lease.isInSync();
         return new Status.Member(name, true, isWritten, isWritten ? Level.OK : Level.WARNING, "", "");
+    }
+
+    /** A key does not prove a registration. The load balancer may not even exist. */
+    private static Status.Member announced(String name, LeasedKeys lease) {
+        return lease.isInSync()
+                ? new Status.Member(
+                        name, true, null, Level.OK, "", "announced in etcd; lbmanager shows the registration")
+                : new Status.Member(name, true, null, Level.WARNING, "", "not in etcd yet");
     }
 
     public String name() {
