@@ -166,8 +166,7 @@ class ElbPresence extends Tool {
         if (mode.status) {
             return service.printStatus();
         } else if (dryRun && mode.deregisterOnly) {
-            System.out.println("would deregister from all of these:");
-            return service.printStatus();
+            return service.dryRunDeregistration();
         } else if (dryRun) {
             return service.dryRunRegistration(command);
         } else if (mode.registerOnly) {

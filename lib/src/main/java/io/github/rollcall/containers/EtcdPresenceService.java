@@ -3,11 +3,10 @@ package io.github.rollcall.containers;
 import io.github.rollcall.containers.internal.docker.NetworkCatalog;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.containers.internal.drain.Draining;
-import io.github.rollcall.containers.internal.drain.Handover;
+import io.github.rollcall.containers.internal.drain.HostTraffic;
 import io.github.rollcall.containers.internal.drain.Listing;
 import io.github.rollcall.containers.internal.publish.AnnouncementJournal;
 import io.github.rollcall.containers.internal.publish.ConflictWatch;
-import io.github.rollcall.containers.internal.publish.ContainerView;
 import io.github.rollcall.containers.internal.publish.KeySettings;
 import io.github.rollcall.containers.internal.publish.Publisher;
 import io.github.rollcall.containers.internal.rules.Discovery;
@@ -20,6 +19,10 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
+import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.membership.internal.observe.AwsMemberSource;
+import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.membership.internal.observe.KeyObserver;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
 import io.github.rollcall.process.Monitoring;
@@ -32,7 +35,6 @@ import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -63,7 +65,8 @@ public final class EtcdPresenceService implements Monitored {
     private final List<String> optionWarnings;
     private final NetworkCatalog networks;
     private final Optional<ConflictWatch> conflicts;
-    private final Optional<Handover> handover;
+    private final HostTraffic traffic;
+    private final ContainerReport report;
     private final ContainerWatcher watcher;
     private final Publisher publisher;
     private final OutageLog etcdOutage = new OutageLog(Log.of("etcd"));
@@ -116,7 +119,15 @@ public final class EtcdPresenceService implements Monitored {
             Lifecycle lifecycle,
             Monitoring monitoring,
             Shutdown shutdown) {
-        this(docker, etcd, options, discovery, instance, Draining.withoutWaits(lifecycle), monitoring, shutdown);
+        this(
+                docker,
+                etcd,
+                options,
+                discovery,
+                instance,
+                Draining.withoutWaits(lifecycle, options.ttl),
+                monitoring,
+                shutdown);
     }
 
     /**
@@ -175,14 +186,23 @@ public final class EtcdPresenceService implements Monitored {
         conflicts = this.discovery.isForOtherHosts()
                 ? Optional.of(new ConflictWatch(etcd, publisher, this.discovery.dns(), options.interval))
                 : Optional.empty();
-        handover = draining.hasWaits()
-                ? Optional.of(new Handover(
-                        draining,
-                        etcd,
-                        this.discovery.announcePath(),
-                        () -> publisher.notInSyncBecause() == null,
-                        shutdown))
-                : Optional.empty();
+        traffic = new HostTraffic(
+                draining,
+                () -> Observers.create(draining, etcd, this.discovery),
+                () -> publisher.notInSyncBecause() == null,
+                this::withdrawAll,
+                shutdown,
+                Timeline.system());
+        report = new ContainerReport(publisher, watcher, lifecycle, this.discovery);
+    }
+
+    /** Holds the references to the AWS SDK, so that it is loaded only for a hook. */
+    private static final class Observers {
+        static KeyObserver create(Draining draining, EtcdConnection etcd, Discovery discovery) {
+            return new KeyObserver(
+                    new AwsMemberSource(draining.aws().orElseThrow()),
+                    DnsChangeLog.in(etcd, discovery.announcePath().orElseThrow().toString()));
+        }
     }
 
     private static InstanceIdentity noInstance() {
@@ -198,15 +218,10 @@ public final class EtcdPresenceService implements Monitored {
         monitoring.start(this);
         optionWarnings.forEach(LOG::warn);
         new DaemonThreads("docker").newThread(this::work).start();
-        handover.ifPresent(waits -> waits.followNotices());
-        monitoring.awaitStop(shutdown, LOG);
-        int code = withdrawAll();
-        handover.ifPresent(waits -> waits.finishStop());
-        lifecycle.close();
-        etcd.close();
-        monitoring.close();
-        shutdown.throwFailure();
-        return code;
+        try (monitoring;
+                etcd) {
+            return traffic.run(monitoring);
+        }
     }
 
     private void work() {
@@ -217,8 +232,7 @@ public final class EtcdPresenceService implements Monitored {
                     Optional.ofNullable(options.hostIp()),
                     () -> retry(metadataOutage, () -> HostLookup.identity(discovery, instance)));
             Optional<AnnouncementJournal> journal = host.instanceId().flatMap(this::openJournal);
-            lifecycle.start(shutdown, presence -> publishListed());
-            handover.ifPresent(waits -> waits.wake());
+            traffic.watchNotices(this::publishListed);
             conflicts.ifPresent(watch -> new Threads(shutdown::fail).start("conflicts", () -> watch.run(shutdown)));
             watcher.run(listener(new PublicationRules(discovery, host, options.ignoreHealth, options.labels), journal));
         } catch (RuntimeException | Error e) {
@@ -288,11 +302,9 @@ public final class EtcdPresenceService implements Monitored {
             List<Publication> current = underNotice(listed);
             publisher.publish(current);
             hasPublished = true;
-            handover.ifPresent(waits -> waits.published(
-                    Listing.of(current, options.names, discovery.announcePath().isPresent(), publisher::isSuperseded)));
+            traffic.published(
+                    Listing.of(current, options.names, discovery.announcePath().isPresent(), publisher::isSuperseded));
             updateReadiness();
-        } else {
-            handover.ifPresent(waits -> waits.wake());
         }
     }
 
@@ -304,22 +316,22 @@ public final class EtcdPresenceService implements Monitored {
                 : publications;
     }
 
-    private int withdrawAll() {
+    private boolean withdrawAll() {
         int published = publisher.publishedNames().size();
         Set<String> unconfirmed = publisher.close(options.stopTimeout);
         if (!unconfirmed.isEmpty()) {
             LOG.error("could not delete the keys (etcd unreachable); they expire with their leases: "
                     + String.join(", ", unconfirmed));
-            return ExitCode.TEMPORARY;
+            return false;
         }
         LOG.info("withdrawn", "containers", published);
-        return ExitCode.OK;
+        return true;
     }
 
     private void keysChanged() {
         updateReadiness();
         conflicts.ifPresent(watch -> watch.wake());
-        handover.ifPresent(waits -> waits.wake());
+        traffic.wake();
     }
 
     /** Tells systemd once that the service has started. A lifecycle notice does not delay this, because the boot must finish. */
@@ -359,68 +371,19 @@ public final class EtcdPresenceService implements Monitored {
 
     @Override
     public Status status() {
-        List<ContainerView> containers = publisher.views();
-        List<Status.Notice> notices = new ArrayList<>(lifecycle.notices());
-        String outage = outage();
-        if (outage != null) {
-            notices.add(new Status.Notice(Status.Level.WARNING, outage, "Nothing new is published until it responds."));
-        }
-        Stream.concat(optionWarnings.stream(), networks.warnings().stream())
-                .forEach(warning -> notices.add(new Status.Notice(Status.Level.WARNING, warning, "")));
-        for (ContainerView container : containers) {
-            container
-                    .warnings()
-                    .forEach(warning -> notices.add(
-                            new Status.Notice(Status.Level.WARNING, container.name() + ": " + warning, "")));
-            container
-                    .problems()
-                    .forEach(problem ->
-                            notices.add(new Status.Notice(Status.Level.ERROR, container.name() + ": " + problem, "")));
-        }
-        return new Status(
-                "", notices, containers.stream().map(ContainerView::subject).toList(), publisher.changes());
+        return report.status(
+                outage(),
+                Stream.concat(optionWarnings.stream(), networks.warnings().stream())
+                        .toList());
     }
 
     @Override
     public List<Status.Fact> summary(Status status) {
-        Status.Fact containers = new Status.Fact(
-                "Containers",
-                publisher.publishedNames().size() + " of " + status.subjects().size() + " published");
-        Instant lastSeen = watcher.lastSeen();
-        return lastSeen == null ? List.of(containers) : List.of(containers, Status.Fact.of("Last sync", lastSeen));
+        return report.summary(status);
     }
 
     @Override
     public void addTo(Metrics metrics) {
-        Metrics.Each<ContainerView> each = new Metrics.Each<>("container", publisher::views, ContainerView::name);
-        metrics.gauge(
-                "rollcall_container_published",
-                "1 if etcd had the container's ports at the last check",
-                each,
-                container -> container.isPublished() ? 1 : 0);
-        metrics.gauge(
-                "rollcall_container_out_of_sync",
-                "1 while the container's keys in etcd are out of date",
-                each,
-                container -> container.isInSync() ? 0 : 1);
-        if (discovery.isForOtherHosts()) {
-            metrics.gauge(
-                    "rollcall_container_problems",
-                    "Labels, targets and DNS records of the container that are ignored, its load balancers without a member, and its DNS names that another project shares",
-                    each,
-                    container -> container.problems().size());
-        }
-        metrics.gauge(
-                "rollcall_docker_last_seen_timestamp_seconds", "When Docker last listed all containers, or 0", () -> {
-                    Instant lastSeen = watcher.lastSeen();
-                    return lastSeen == null ? 0 : lastSeen.toEpochMilli() / 1_000.0;
-                });
-        metrics.counter(
-                "rollcall_docker_events_total",
-                "Deprecated: use rollcall_docker_last_seen_timestamp_seconds. Events that Docker has reported",
-                () -> (double) watcher.events());
-        metrics.counter("rollcall_lease_losses_total", "Leases in etcd that were lost", each, container ->
-                (double) container.leaseLosses());
-        lifecycle.addTo(metrics);
+        report.addTo(metrics);
     }
 }

@@ -126,8 +126,12 @@ public final class ElbPresenceCheck {
 
     private Set<String> search(InstanceIdentity instance) {
         Set<String> labels = new TreeSet<>();
-        new MembershipSearch(aws, () -> instance, () -> ownMetadata().flatMap(InstanceVpc::read))
-                .resume((label, loadBalancer) -> labels.add(label));
+        MembershipSearch search =
+                new MembershipSearch(aws, () -> instance, () -> ownMetadata().flatMap(InstanceVpc::read));
+        search.resume((label, loadBalancer) -> labels.add(label));
+        if (mode == Mode.DEREGISTER_ONLY) {
+            search.checkAddressIsNotNeeded();
+        }
         return labels;
     }
 

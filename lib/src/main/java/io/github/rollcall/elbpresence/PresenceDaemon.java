@@ -1,36 +1,34 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.elbpresence.DesiredPresence.Goal;
-import io.github.rollcall.elbpresence.DesiredPresence.Phase;
-import io.github.rollcall.elbpresence.TargetDeparture.Limits;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
-import io.github.rollcall.lifecycle.Progress;
 import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.lifecycle.internal.Wakeup;
+import io.github.rollcall.lifecycle.internal.sequence.Participant;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
+import io.github.rollcall.lifecycle.internal.sequence.Route;
+import io.github.rollcall.lifecycle.internal.sequence.ServiceSequence;
+import io.github.rollcall.loadbalancer.internal.traffic.PollLoop;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** Follows the desired presence until a stop is requested: it registers, leaves on a notice, and returns. For one run. */
+/** Keeps the instance registered and runs the command. {@link ServiceSequence} decides when and how it leaves. For one run. */
 @NullMarked
-final class PresenceDaemon {
+final class PresenceDaemon implements Participant {
     /** With {@code --http}, the health is refreshed at least this often. */
     private static final Duration STATUS_REFRESH = Duration.ofMinutes(5);
-
-    /** After the command has crashed, a deregistration is retried only this long, so that its restart is not delayed. */
-    private static final Duration AFTER_CRASH = Duration.ofSeconds(5);
 
     private final Log log = Log.of("elb-presence");
     private final List<Target> targets;
@@ -39,34 +37,30 @@ final class PresenceDaemon {
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
-    private final Timeline timeline;
-    private final DesiredPresence desired;
+    private final Wakeup wakeup;
     private final AtomicInteger internalErrorCode = new AtomicInteger(ExitCode.OK);
     private final Threads threads = new Threads(this::internalError);
-
     private volatile List<? extends Activity> activities;
     private volatile Optional<SupervisedCommand> command = Optional.empty();
 
-    /** This is the departure since the instance was last present, or null while it is present. */
-    private @Nullable Departure departure;
+    /** The value is present if no target can be used until an operator changes something. The daemon then exits. */
+    private volatile Optional<RollcallException> refusal = Optional.empty();
 
     PresenceDaemon(
-            List<Target> targets,
-            OtherPorts otherPorts,
+            TargetSet targets,
             TimingOptions timing,
             Shutdown shutdown,
             Lifecycle lifecycle,
             Monitoring monitoring,
             Timeline timeline) {
-        this.targets = targets;
-        this.otherPorts = otherPorts;
+        this.targets = targets.all();
+        this.otherPorts = targets.otherPorts();
         this.timing = timing;
         this.shutdown = shutdown;
         this.lifecycle = lifecycle;
         this.monitoring = monitoring;
-        this.timeline = timeline;
-        this.desired = new DesiredPresence(timeline);
-        this.activities = registrations(desired.current());
+        this.wakeup = new Wakeup(timeline);
+        this.activities = registrations(Period.endless(timeline));
     }
 
     /** Returns the current work on each target. Any thread may call this. */
@@ -77,42 +71,16 @@ final class PresenceDaemon {
     /** Runs until a stop is requested and the instance has left, and returns the exit code. */
     int run(List<String> commandLine) {
         if (!commandLine.isEmpty() && !shutdown.isRequested()) {
-            command = Optional.of(new SupervisedCommand(commandLine, shutdown));
+            command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
         }
-        shutdown.onRequest(() -> desired.set(Goal.STOPPED));
-        lifecycle.start(shutdown, presence -> followLifecycle());
-        followLifecycle();
-        while (true) {
-            Phase phase = desired.current();
-            switch (phase.goal()) {
-                case PRESENT -> bePresent(phase);
-                case ABSENT -> beAbsent(phase);
-                case STOPPED -> {
-                    return stop(phase);
-                }
-            }
-            phase.awaitEnd();
-        }
-    }
-
-    private synchronized void followLifecycle() {
-        if (shutdown.isRequested()) {
-            return;
-        }
-        if (lifecycle.presence() instanceof Presence.Absent absent) {
-            desired.set(Goal.ABSENT);
-            // systemd must not wait for a registration: an instance in a warm pool has to finish booting.
-            monitoring.ready(absent.describe());
-            if (absent.deadline() != null) {
-                start("deadline", this::warnIfLate);
-            }
-        } else {
-            desired.set(Goal.PRESENT);
-        }
+        ServiceSequence sequence =
+                new ServiceSequence(lifecycle, timing.policy(timing.stopTimeout), shutdown, wakeup, log);
+        sequence.watchNotices(this, () -> {});
+        return sequence.runDaemon(this, monitoring);
     }
 
     private void start(String name, Runnable task) {
-        timeline.start(name, () -> threads.watched(task));
+        wakeup.timeline().start(name, () -> threads.watched(task));
     }
 
     private List<TargetRegistration> registrations(Period period) {
@@ -121,72 +89,58 @@ final class PresenceDaemon {
                 .toList();
     }
 
-    private void bePresent(Phase phase) {
-        departure = null;
-        report(Progress.IN_TRANSITION);
-        List<TargetRegistration> registrations = registrations(phase);
+    @Override
+    public void rejoin(Period period, Consumer<Boolean> isInService) {
+        List<TargetRegistration> registrations = registrations(period);
         activities = registrations;
         Readiness readiness = new Readiness(registrations, monitoring, log);
         Duration idle = monitoring.isServed() ? STATUS_REFRESH : TimingOptions.NEVER;
+        Runnable afterRound = () -> afterRound(period, readiness, isInService);
         for (TargetRegistration registration : registrations) {
-            start(
-                    registration.target().label(),
-                    () -> registration.keepRegistered(idle, () -> afterRound(phase, readiness)));
+            start(registration.target().label(), () -> registration.keepRegistered(idle, afterRound));
         }
         if (lifecycle.hasTerminationHook() || !timing.drainTimeout.isZero()) {
-            targets.forEach(target -> start(target.label(), () -> Drain.prepare(target, phase)));
+            targets.forEach(target -> start(target.label(), () -> readDrainTime(target, period)));
         }
     }
 
-    private synchronized void afterRound(Phase phase, Readiness readiness) {
-        if (phase.isOver()) {
+    private synchronized void afterRound(Period period, Readiness readiness, Consumer<Boolean> isInService) {
+        if (period.isOver()) {
             return;
         }
-        if (haveFailedPermanently()) {
+        refusal = readiness.permanentRefusal();
+        if (refusal.isPresent()) {
             shutdown.request("cannot register with any target");
             return;
         }
         readiness.announceIfReady();
-        report(readiness.isInServiceEverywhere() ? Progress.IN_SERVICE : Progress.IN_TRANSITION);
+        isInService.accept(readiness.isInServiceEverywhere());
     }
 
-    /** This is synchronized so that a late report from an earlier phase cannot follow a report from this one. */
-    private synchronized void report(Progress progress) {
-        lifecycle.report(progress);
-    }
-
-    private void beAbsent(Phase phase) {
-        Departure leaving = departure();
-        leaving.leaveUntilOut(phase, limits(timing.stopTimeout, lifecycle::isHeldByTerminationHook), target -> {
-            if (monitoring.isServed()) {
-                start(target.target().label(), () -> target.followDrain(phase));
+    /** Reads the deregistration delay while the instance is in service, because AWS may throttle when it is needed. */
+    private static void readDrainTime(Target target, Period period) {
+        PollLoop.Subject read = polling -> {
+            try {
+                if (target.isInService()) {
+                    polling.call(target::refreshDrainTime);
+                    return true;
+                }
+                return false;
+            } catch (RollcallException e) {
+                target.log().debug("cannot read the deregistration delay: " + e.getMessage());
+                return !e.isTransient();
             }
-        });
-        if (!phase.isOver()) {
-            phase.sleep(leaving.remainingLinger(timing.linger, phase, log));
-        }
-        if (!phase.isOver() && leaving.isOut(lifecycle)) {
-            log.info("out of service until the notice ends");
-            report(Progress.OUT);
-        }
+        };
+        new PollLoop(period::nanoTime, target::random, period::sleep).run(List.of(read), Timeline.FOREVER);
     }
 
-    /** Returns the current departure, or starts a new one. */
-    private Departure departure() {
-        if (departure == null) {
-            report(Progress.IN_TRANSITION);
-            departure = new Departure(targets, otherPorts, timeline);
-            activities = departure.targets();
+    @Override
+    public void noticed(Presence.Absent notice) {
+        // systemd must not wait for a registration: an instance in a warm pool has to finish booting.
+        monitoring.ready(notice.describe());
+        if (notice.deadline() != null) {
+            start("deadline", this::warnIfLate);
         }
-        return departure;
-    }
-
-    private Limits limits(Duration retryFor, BooleanSupplier isHeld) {
-        return new Limits(
-                timeline.nanoTime() + retryFor.toNanos(),
-                timing.drainLimit(lifecycle),
-                command.map(running -> running::isRunning),
-                isHeld);
     }
 
     private void warnIfLate() {
@@ -200,61 +154,40 @@ final class PresenceDaemon {
                         drain.plus(timing.linger), "reduce the load balancer's deregistration delay or --linger"));
     }
 
-    private int stop(Phase phase) {
-        monitoring.awaitStop(shutdown, log);
-        int code;
-        if (haveFailedPermanently()) {
-            int refusal = activities.stream()
-                    .mapToInt(activity ->
-                            Objects.requireNonNull(activity.failure()).why().exit())
-                    .max()
-                    .orElse(ExitCode.OK);
-            command.ifPresent(running -> running.stop(refusal));
-            code = refusal;
-        } else {
-            int departureCode = leaveForGood(phase);
-            code = command.map(running -> running.stop(departureCode)).orElse(departureCode);
+    @Override
+    public void routes(Consumer<Route> found) {
+        if (refusal.isPresent()) {
+            found.accept(Route.misconfigured(refusal.get(), log));
+            return;
         }
-        boolean areHooksDone = lifecycle.finish(hasCrashed() ? Duration.ZERO : timing.stopTimeout);
-        shutdown.throwFailure();
-        return code == ExitCode.OK && !areHooksDone ? ExitCode.TEMPORARY : code;
+        TargetRoute.Aftercare aftercare =
+                monitoring.isServed() ? TargetRoute.Aftercare.FOLLOW_DRAIN : TargetRoute.Aftercare.NONE;
+        List<TargetRoute> routes = targets.stream()
+                .map(target -> new TargetRoute(target, otherPorts, aftercare))
+                .toList();
+        activities = routes;
+        routes.forEach(found);
     }
 
-    private int leaveForGood(Phase phase) {
-        boolean hasCrashed = hasCrashed();
-        Duration retryFor =
-                hasCrashed && timing.stopTimeout.compareTo(AFTER_CRASH) > 0 ? AFTER_CRASH : timing.stopTimeout;
-        Departure leaving = departure();
-        BooleanSupplier isHeld = () -> !hasCrashed && lifecycle.isHeldByTerminationHook();
-        int code = leaving.leave(phase, limits(retryFor, isHeld));
-        if (leaving.hasSkippedDrain() && isHeld.getAsBoolean()) {
-            // The scale-in began after the stop.
-            code = leaving.leave(phase, limits(retryFor, isHeld));
-        }
-        if (isServing()) {
-            Duration linger = leaving.remainingLinger(timing.linger, phase, log);
-            command.ifPresentOrElse(running -> running.awaitExit(linger), () -> shutdown.sleep(linger));
-        }
-        if (leaving.isOut(lifecycle)) {
-            report(Progress.OUT);
-        }
-        return Math.max(code, internalErrorCode.get());
-    }
-
-    private boolean hasCrashed() {
-        return command.filter(SupervisedCommand::hasCrashed).isPresent();
-    }
-
-    /** Returns true if requests may still be in progress. */
-    private boolean isServing() {
+    @Override
+    public boolean isServing() {
         return command.map(SupervisedCommand::isRunning).orElse(true);
     }
 
-    /** Returns true if no target can be used until an operator changes something. The daemon then exits. */
-    private boolean haveFailedPermanently() {
-        return activities.stream()
-                .allMatch(activity ->
-                        activity instanceof TargetRegistration registration && registration.hasFailedPermanently());
+    @Override
+    public boolean hasCrashed() {
+        return command.filter(SupervisedCommand::hasCrashed).isPresent();
+    }
+
+    @Override
+    public int stop(int departureCode) {
+        if (refusal.isPresent()) {
+            int code = refusal.get().exit();
+            command.ifPresent(running -> running.stop(code));
+            return code;
+        }
+        int code = Math.max(departureCode, internalErrorCode.get());
+        return command.map(running -> running.stop(code)).orElse(code);
     }
 
     private void internalError(Throwable error) {

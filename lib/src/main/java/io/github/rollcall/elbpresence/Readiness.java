@@ -2,7 +2,11 @@ package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +37,18 @@ final class Readiness {
             log.info("ready", "present", present, "still-trying", failing.isEmpty() ? null : failing);
             monitoring.ready("present in " + present + (failing.isEmpty() ? "" : ", still trying " + failing));
         }
+    }
+
+    /** Returns the error with the highest exit code if no target can be used until an operator changes something. */
+    Optional<RollcallException> permanentRefusal() {
+        List<Failure> permanent = registrations.stream()
+                .map(TargetRegistration::failure)
+                .filter(Objects::nonNull)
+                .filter(failure -> failure.kind() == Failure.Kind.PERMANENT)
+                .toList();
+        return permanent.size() < registrations.size()
+                ? Optional.empty()
+                : permanent.stream().map(Failure::why).max(Comparator.comparingInt(RollcallException::exit));
     }
 
     /** Returns true if every target reports the instance in service. */

@@ -17,10 +17,13 @@ final class SupervisedCommand {
     private final Shutdown shutdown;
 
     /** Starts the command and forwards to it the signals that are no reason to leave. */
-    SupervisedCommand(List<String> command, Shutdown shutdown) {
+    SupervisedCommand(List<String> command, Shutdown shutdown, Runnable exited) {
         this.shutdown = shutdown;
         this.child = ChildProcess.start(command);
-        var unused = child.ended().thenAccept(code -> shutdown.request("command ended with " + code));
+        var unused = child.ended().thenAccept(code -> {
+            shutdown.request("command ended with " + code);
+            exited.run();
+        });
         shutdown.beforeHalt(child::kill);
         shutdown.forwardSignals(child::signal, "HUP", "USR1", "USR2", "WINCH", "CONT");
     }
@@ -32,11 +35,6 @@ final class SupervisedCommand {
     /** Returns true if the command has failed without a signal to this process. */
     boolean hasCrashed() {
         return !isRunning() && child.ended().join() != 0 && shutdown.signal().isEmpty();
-    }
-
-    /** Waits until the command has exited or the time is over. */
-    void awaitExit(Duration limit) {
-        child.endsWithin(limit);
     }
 
     /**

@@ -4,20 +4,26 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.Failure.Contact;
 import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.PortHealth;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule.Premise;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficState;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Target {
-    /** AWS can take this long to show a registration or a deregistration. */
-    static final Duration VISIBLE_WITHIN = Duration.ofSeconds(10);
-
     /** The load balancer as it was looked up, and the form in which this instance is its member. */
     private record Resolved(LoadBalancer loadBalancer, Member member) {}
 
@@ -59,6 +62,7 @@ final class Target {
 
     private volatile @Nullable Resolved resolved;
     private volatile @Nullable Member member;
+    private volatile boolean wasFound;
     private volatile Contact contact = Contact.NEVER_REGISTERED;
     private volatile Optional<Duration> knownDrainTime = Optional.empty();
 
@@ -125,6 +129,7 @@ final class Target {
 
     private MemberHealth observe(long sequence, MemberHealth health) {
         Observation next = new Observation(sequence, health, timeline.instant());
+        noteFound();
         observation.updateAndGet(last -> last.sequence > sequence ? last : next);
         if (health.isRegistered()) {
             contact = Contact.MAY_BE_REGISTERED;
@@ -179,10 +184,22 @@ final class Target {
         }
     }
 
-    /** Returns true if a health that reads as absent can predate this process's own registration. */
-    boolean mayHideRegistration(Period period) {
+    /** Records that AWS has shown that the load balancer exists. */
+    void noteFound() {
+        wasFound = true;
+    }
+
+    /** Returns what this process knows about the target, apart from the current departure. */
+    Set<Premise> premises() {
+        Set<Premise> premises = EnumSet.noneOf(Premise.class);
+        if (wasFound) {
+            premises.add(Premise.FOUND_EARLIER);
+        }
         OptionalLong sentAt = registeredAt;
-        return sentAt.isPresent() && period.since(sentAt.getAsLong()).compareTo(VISIBLE_WITHIN) < 0;
+        if (sentAt.isPresent() && timeline.since(sentAt.getAsLong()).compareTo(TrafficRule.VISIBLE_WITHIN) < 0) {
+            premises.add(Premise.RECENT_REGISTRATION);
+        }
+        return premises;
     }
 
     private boolean change(Period period, Consumer<Resolved> request) {
@@ -193,6 +210,7 @@ final class Target {
                         return false;
                     }
                     request.accept(found);
+                    noteFound();
                     return true;
                 });
     }
@@ -271,6 +289,6 @@ final class Target {
     }
 
     boolean isInService() {
-        return health().state() == State.IN_SERVICE;
+        return TrafficRule.judge(new TrafficRule.Reading.Listed(health()), Set.of()) == TrafficState.IN_SERVICE;
     }
 }

@@ -3,13 +3,14 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.polling.Polling;
 import io.github.rollcall.elbpresence.Failure.Contact;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -107,8 +108,8 @@ final class TargetRegistration implements Activity {
         failure = null;
         MemberHealth health = target.health();
         logChange(health);
-        boolean isRechecked = stage == Stage.UNCERTAIN || hasReturnedWithin(Target.VISIBLE_WITHIN);
-        Duration settled = isRechecked ? min(idle, Target.VISIBLE_WITHIN) : idle;
+        boolean isRechecked = stage == Stage.UNCERTAIN || hasReturnedWithin(TrafficRule.VISIBLE_WITHIN);
+        Duration settled = isRechecked ? min(idle, TrafficRule.VISIBLE_WITHIN) : idle;
         Duration poll = polling.nextPause();
         return switch (health.state()) {
             case IN_SERVICE -> settled;
@@ -146,10 +147,10 @@ final class TargetRegistration implements Activity {
     private MemberHealth refreshHealth() {
         MemberHealth health = target.refreshHealth();
         if (health.isRegistered()) {
-            boolean isEarly = period.since(startedAt).compareTo(Target.VISIBLE_WITHIN) < 0;
+            boolean isEarly = period.since(startedAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
             stage = isEarly && !isAccepted() ? Stage.UNCERTAIN : Stage.SEEN;
             lastRegisteredAt = period.nanoTime();
-        } else if (stage == Stage.SEEN && hasReturnedWithin(Target.VISIBLE_WITHIN.multipliedBy(3))) {
+        } else if (stage == Stage.SEEN && hasReturnedWithin(TrafficRule.VISIBLE_WITHIN.multipliedBy(3))) {
             // The earlier health predated this process's own deregistration, which has only now become visible.
             stage = Stage.ACCEPTED;
         }
@@ -197,7 +198,7 @@ final class TargetRegistration implements Activity {
         }
         boolean isUnreadable = kind == Failure.Kind.RETRIED && !isStarting && AwsErrors.isDenied(error);
         Duration pause = isUnreadable ? DENIED_POLL : polling.nextPause();
-        failure = new Failure(error, kind, Instant.now().plus(pause));
+        failure = new Failure(error, kind, period.timeline().instant().plus(pause));
         return pause;
     }
 

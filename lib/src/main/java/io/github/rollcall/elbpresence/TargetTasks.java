@@ -39,15 +39,8 @@ final class TargetTasks {
         }
     }
 
-    /** Returns a future that completes when every task has finished. */
-    CompletableFuture<Void> all() {
+    private CompletableFuture<Void> all() {
         return CompletableFuture.allOf(exitCodes.values().toArray(CompletableFuture<?>[]::new));
-    }
-
-    /** Stops waiting for a target's task, and returns true if it had not finished. Its exit code is then 75. */
-    boolean abandon(Target target) {
-        CompletableFuture<Integer> code = exitCodes.get(target);
-        return code != null && code.complete(ExitCode.TEMPORARY);
     }
 
     /** Waits for every task and returns the highest exit code. */

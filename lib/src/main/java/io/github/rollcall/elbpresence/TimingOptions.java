@@ -1,7 +1,6 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.lifecycle.Lifecycle;
-import io.github.rollcall.lifecycle.Presence;
+import io.github.rollcall.lifecycle.internal.sequence.LeavePolicy;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
@@ -17,9 +16,6 @@ import picocli.CommandLine.Option;
 public final class TimingOptions extends OptionGroup {
     /** This stands for an interval that never elapses. */
     static final Duration NEVER = Duration.ofDays(36_500);
-
-    /** This is the longest deregistration delay that AWS allows, plus a margin. */
-    static final Duration LONGEST_DRAIN = Duration.ofMinutes(65);
 
     @Option(
             names = "--wait",
@@ -68,9 +64,14 @@ public final class TimingOptions extends OptionGroup {
         reassertInterval = interval;
     }
 
-    /** Returns how long to wait for the drain. A termination hook covers the drain even without the option. */
-    Duration drainLimit(Lifecycle lifecycle) {
-        boolean holdsHook = lifecycle.hasTerminationHook() && lifecycle.presence() instanceof Presence.Absent;
-        return holdsHook && drainTimeout.isZero() ? LONGEST_DRAIN : drainTimeout;
+    /** Returns the rules for leaving. A termination hook covers the drain even without {@code --drain-timeout}. */
+    LeavePolicy policy(Duration hookPatience) {
+        return new LeavePolicy(
+                stopTimeout,
+                drainTimeout.isZero() ? LeavePolicy.AwaitDrain.FOR_HOOK : LeavePolicy.AwaitDrain.ALWAYS,
+                drainTimeout.isZero() ? LeavePolicy.LONGEST_DRAIN : drainTimeout,
+                LeavePolicy.UnobservedDrain.FAILS,
+                linger,
+                hookPatience);
     }
 }

@@ -4,16 +4,18 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.announce.AnnounceDaemon;
+import io.github.rollcall.lbmanager.internal.announce.AnnounceWaits;
 import io.github.rollcall.lbmanager.internal.announce.AnnouncedKey;
-import io.github.rollcall.lbmanager.internal.announce.Announcement;
 import io.github.rollcall.lbmanager.internal.announce.ApiMemberSource;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.observe.DnsChangeLog;
-import io.github.rollcall.membership.internal.observe.MemberWait;
+import io.github.rollcall.membership.internal.observe.KeyObserver;
 import io.github.rollcall.membership.internal.observe.Propagation;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
@@ -38,8 +40,8 @@ public final class Announcer implements Monitored {
     private final LoadBalancerApis apis;
     private final Shutdown shutdown;
     private final Lifecycle lifecycle;
-    private final Announcement.LaunchHook launchHook;
-    private volatile @Nullable Announcement announcement;
+    private final AnnounceWaits.LaunchHook launchHook;
+    private volatile @Nullable AnnounceDaemon daemon;
 
     /**
      * Creates an announcer that ignores the instance's lifecycle. It makes no request yet.
@@ -47,7 +49,7 @@ public final class Announcer implements Monitored {
      * @param text the key as {@link #withMember} returns it
      */
     public Announcer(String text, LoadBalancerApis apis, Shutdown shutdown) {
-        this(text, apis, shutdown, Lifecycle.none(), Announcement.LaunchHook.NONE);
+        this(text, apis, shutdown, Lifecycle.none(), AnnounceWaits.LaunchHook.NONE);
     }
 
     /**
@@ -66,7 +68,7 @@ public final class Announcer implements Monitored {
                 balancers.apis(),
                 shutdown,
                 hooks.lifecycle(leave, balancers.identity(), balancers.clients()),
-                hooks.hasLaunchHook() ? Announcement.LaunchHook.WAITING : Announcement.LaunchHook.NONE);
+                hooks.hasLaunchHook() ? AnnounceWaits.LaunchHook.WAITING : AnnounceWaits.LaunchHook.NONE);
     }
 
     private Announcer(
@@ -74,7 +76,7 @@ public final class Announcer implements Monitored {
             LoadBalancerApis apis,
             Shutdown shutdown,
             Lifecycle lifecycle,
-            Announcement.LaunchHook launchHook) {
+            AnnounceWaits.LaunchHook launchHook) {
         MemberKey.parse(text);
         this.text = text;
         this.apis = apis;
@@ -145,14 +147,15 @@ public final class Announcer implements Monitored {
                     "linger",
                     waits.linger);
         }
-        Announcement running = new Announcement(
+        AnnounceDaemon running = new AnnounceDaemon(
                 new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
-                new MemberWait(new ApiMemberSource(apis), DnsChangeLog.in(etcd, configPath), System::nanoTime),
+                new KeyObserver(new ApiMemberSource(apis), DnsChangeLog.in(etcd, configPath)),
                 waits(waits, launchHook),
                 lifecycle,
                 shutdown,
-                monitoring);
-        announcement = running;
+                monitoring,
+                Timeline.system());
+        daemon = running;
         try (monitoring;
                 lifecycle) {
             monitoring.start(this);
@@ -160,9 +163,9 @@ public final class Announcer implements Monitored {
         }
     }
 
-    static Announcement.Waits waits(ManagerOptions.Waits options, Announcement.LaunchHook launchHook) {
-        return new Announcement.Waits(
-                options.untilInService ? Announcement.Readiness.IN_SERVICE : Announcement.Readiness.KEY_WRITTEN,
+    static AnnounceWaits waits(ManagerOptions.Waits options, AnnounceWaits.LaunchHook launchHook) {
+        return new AnnounceWaits(
+                options.untilInService ? AnnounceWaits.ReadyWhen.IN_SERVICE : AnnounceWaits.ReadyWhen.KEY_WRITTEN,
                 launchHook,
                 options.timing.ttl,
                 options.drainTimeout,
@@ -171,7 +174,7 @@ public final class Announcer implements Monitored {
 
     @Override
     public @Nullable String notReadyBecause() {
-        Announcement running = announcement;
+        AnnounceDaemon running = daemon;
         return running == null ? "not started yet" : running.notReadyBecause();
     }
 

@@ -5,7 +5,7 @@ import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.lbmanager.internal.announce.Announcement;
+import io.github.rollcall.lbmanager.internal.announce.AnnounceWaits;
 import io.github.rollcall.lbmanager.internal.check.AnnounceCheck;
 import io.github.rollcall.lbmanager.internal.check.DaemonCheck;
 import io.github.rollcall.lbmanager.internal.check.StoredState;
@@ -105,7 +105,8 @@ public final class ManagerCheck {
                 balancers.apis(),
                 balancers.identity(),
                 Announcer.waits(
-                        waits, hooks.hasLaunchHook() ? Announcement.LaunchHook.WAITING : Announcement.LaunchHook.NONE),
+                        waits,
+                        hooks.hasLaunchHook() ? AnnounceWaits.LaunchHook.WAITING : AnnounceWaits.LaunchHook.NONE),
                 leave,
                 hooks);
         return Checklist.run(

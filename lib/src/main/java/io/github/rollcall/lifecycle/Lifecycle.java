@@ -1,13 +1,11 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.lifecycle.HookRules.Action;
 import io.github.rollcall.lifecycle.Presence.Absent;
 import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.lifecycle.internal.Wakeup;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Status;
-import io.github.rollcall.tool.Durations;
-import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
@@ -16,11 +14,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,40 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Lifecycle implements AutoCloseable {
-    private static final Duration POLL = Duration.ofSeconds(1);
-
-    /** A failed first poll is retried this long, so that brief throttling does not hide a notice at the start. */
-    private static final Duration FIRST_POLL_PATIENCE = Duration.ofSeconds(2);
-
-    private static final Duration FIRST_POLL_RETRY = Duration.ofMillis(400);
-
-    /** If only Auto Scaling has the lifecycle state, a start waits this long for it to respond. */
-    private static final Duration GROUP_PATIENCE = Duration.ofMinutes(2);
-
-    /** Auto Scaling can take this long to show a new state. */
-    private static final Duration VISIBLE_WITHIN = Duration.ofSeconds(10);
-
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
-
-    private final Log log = Log.of("lifecycle");
-    private final NoticeReader reader;
-    private final List<HookClient> hooks;
-    private final Optional<GroupStateReader> group;
-    private final Timeline timeline;
+    private final NoticePoller notices;
+    private final HookDriver hooks;
     private final LifecycleReport report;
-    private final AtomicBoolean isReadingGroup = new AtomicBoolean();
-    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
-    private volatile Progress progress = Progress.IN_TRANSITION;
-    private volatile boolean isStarted;
-    private volatile boolean isClosed;
-    private volatile Presence announced = Presence.PRESENT;
 
     Lifecycle(NoticeReader reader, List<HookClient> hooks, Optional<GroupStateReader> group, Timeline timeline) {
-        this.reader = reader;
-        this.hooks = List.copyOf(hooks);
-        this.group = group;
-        this.timeline = timeline;
-        this.report = new LifecycleReport(reader, this.hooks);
+        Wakeup wakeup = new Wakeup(timeline);
+        this.hooks = new HookDriver(hooks, () -> reader.reading().target(), wakeup);
+        this.notices = new NoticePoller(reader, group, this.hooks.hasTerminationHook(), wakeup);
+        this.report = new LifecycleReport(reader, List.copyOf(hooks));
     }
 
     /** Returns a lifecycle that watches nothing and has no hooks. */
@@ -97,75 +66,16 @@ public final class Lifecycle implements AutoCloseable {
      *     thread; it must be quick. One absence can follow another if the reason or the deadline changes.
      */
     public void start(Shutdown shutdown, Consumer<Presence> changed) {
-        if (!reader.isEnabled()) {
-            return;
+        if (notices.isEnabled()) {
+            Threads threads = new Threads(shutdown::fail);
+            notices.start(shutdown, threads, changed);
+            hooks.start(threads);
         }
-        isStarted = true;
-        readOnce(shutdown, GROUP_PATIENCE);
-        Threads threads = new Threads(shutdown::fail);
-        timeline.repeat("lifecycle", POLL, () -> {
-            if (!isClosed) {
-                threads.watched(() -> poll(changed));
-            }
-            if (group.isPresent() && reader.target().isMissing() && isReadingGroup.compareAndSet(false, true)) {
-                timeline.start("group", () -> threads.watched(() -> followGroup(group.get())));
-            }
-            return !isClosed;
-        });
-        hooks.forEach(hook -> timeline.start("hook", () -> threads.watched(() -> drive(hook))));
     }
 
     /** Reads the notices once and returns the presence. This is for commands that exit and do not call {@link #start}. */
     public Presence readOnce(Shutdown shutdown) {
-        return readOnce(shutdown, Duration.ZERO);
-    }
-
-    private Presence readOnce(Shutdown shutdown, Duration groupPatience) {
-        long start = timeline.nanoTime();
-        do {
-            poll(unused -> {});
-        } while (isTransient(reader.failure())
-                && timeline.since(start).compareTo(FIRST_POLL_PATIENCE) < 0
-                && shutdown.sleepUnlessStopped(FIRST_POLL_RETRY));
-        if (group.isPresent() && reader.target().isMissing()) {
-            // Without the metadata service, even the instance's ID may be unknown.
-            Duration patience = reader.failure() == null ? groupPatience : Duration.ZERO;
-            readGroup(group.get(), shutdown, patience);
-            // A command for another instance is often started by the very event that Auto Scaling does not show yet.
-            if (group.get().isRemote()
-                    && hasTerminationHook()
-                    && reader.reading().target() == TargetState.IN_SERVICE
-                    && shutdown.sleepUnlessStopped(VISIBLE_WITHIN)) {
-                readGroup(group.get(), shutdown, patience);
-            }
-        }
-        return reader.reading().presence();
-    }
-
-    private void readGroup(GroupStateReader source, Shutdown shutdown, Duration patience) {
-        long start = timeline.nanoTime();
-        do {
-            source.read().ifPresent(reader.target()::offer);
-        } while (isTransient(source.failure())
-                && timeline.since(start).compareTo(patience) < 0
-                && shutdown.sleepUnlessStopped(source.nextPause(reader.reading().target())));
-        poll(unused -> {});
-    }
-
-    private void followGroup(GroupStateReader source) {
-        while (!await(() -> isClosed, source.nextPause(reader.reading().target()))
-                && reader.target().isMissing()) {
-            source.read().ifPresent(reader.target()::offer);
-        }
-        isReadingGroup.set(false);
-    }
-
-    private static boolean isTransient(@Nullable RollcallException failure) {
-        return failure != null && failure.isTransient();
-    }
-
-    private void poll(Consumer<Presence> changed) {
-        reader.poll(reading -> announce(reading.presence(), changed));
+        return notices.readOnce(shutdown, Duration.ZERO);
     }
 
     /**
@@ -176,27 +86,7 @@ public final class Lifecycle implements AutoCloseable {
      * @throws RollcallException if the notices cannot be read at the beginning or at the end of the wait
      */
     public Optional<Absent> awaitNotice(Duration limit) {
-        if (reader.leaveOn().isEmpty()) {
-            throw new IllegalStateException("this lifecycle watches no notice; create it with Lifecycle.watching");
-        }
-        long start = timeline.nanoTime();
-        Presence presence = isStarted ? presence() : readOnce(Shutdown.byCode());
-        RollcallException failure = reader.failure();
-        if (failure == null) {
-            while (presence instanceof Presence.Present
-                    && timeline.since(start).compareTo(limit) < 0
-                    && !await(() -> isClosed, POLL)) {
-                presence = presence();
-            }
-            failure = reader.failure();
-        }
-        if (presence instanceof Absent absent) {
-            return Optional.of(absent);
-        }
-        if (failure != null) {
-            throw failure;
-        }
-        return Optional.empty();
+        return notices.awaitNotice(limit);
     }
 
     /**
@@ -205,33 +95,7 @@ public final class Lifecycle implements AutoCloseable {
      * @throws RollcallException if a hook or a permission is missing, or AWS cannot be reached
      */
     public void checkHooks() {
-        hooks.forEach(HookClient::check);
-    }
-
-    private void announce(Presence next, Consumer<Presence> changed) {
-        if (!next.equals(announced)) {
-            announced = next;
-            if (next instanceof Absent absent) {
-                log.info("notice: " + absent.detail(), "reason", absent.reason(), "deadline", absent.deadline());
-            } else {
-                log.info("the notice has ended");
-            }
-            changed.accept(next);
-        }
-        wake();
-    }
-
-    private void drive(HookClient hook) {
-        while (!isClosed) {
-            TargetState target = reader.reading().target();
-            Progress seen = progress;
-            Duration pause = hook.step(target, seen).orElse(Timeline.FOREVER);
-            Action pending = hook.pending(target, seen);
-            wake();
-            await(
-                    () -> isClosed || reader.reading().target() != target || hook.pending(target, progress) != pending,
-                    pause);
-        }
+        hooks.check();
     }
 
     /**
@@ -239,10 +103,7 @@ public final class Lifecycle implements AutoCloseable {
      * {@link #start}, this is the result of the last poll. Before that, each call reads the notices.
      */
     public Presence presence() {
-        if (!isStarted && !isClosed && reader.isEnabled()) {
-            poll(unused -> {});
-        }
-        return reader.reading().presence();
+        return notices.presence();
     }
 
     /**
@@ -250,13 +111,12 @@ public final class Lifecycle implements AutoCloseable {
      * a tool must not report {@link Progress#OUT} while the instance may still receive traffic.
      */
     public boolean isHeldByTerminationHook() {
-        return hooks.stream()
-                .anyMatch(hook -> hook.pending(reader.reading().target(), Progress.IN_TRANSITION) == Action.HEARTBEAT);
+        return hooks.isHeld();
     }
 
     /** Returns true if Auto Scaling waits for this process to report {@link Progress#OUT} before a termination. */
     public boolean hasTerminationHook() {
-        return hooks.stream().anyMatch(hook -> hook.hook().kind() == Hook.Kind.TERMINATION);
+        return hooks.hasTerminationHook();
     }
 
     /**
@@ -264,10 +124,15 @@ public final class Lifecycle implements AutoCloseable {
      * A tool must report that value again before it registers after an absence.
      */
     public void report(Progress now) {
-        if (progress != now) {
-            progress = now;
-            wake();
-        }
+        hooks.report(now);
+    }
+
+    /**
+     * Sends no more heartbeats until the next {@link #report}, so that the termination hook ends with its own timeout. Use it if
+     * an error that cannot pass by itself prevents the instance from leaving.
+     */
+    public void stopHeartbeats() {
+        hooks.stopHeartbeats();
     }
 
     /**
@@ -278,26 +143,12 @@ public final class Lifecycle implements AutoCloseable {
      * @return true if the warning was logged
      */
     public boolean warnIfLate(Duration needed, String advice) {
-        if (reader.reading().presence() instanceof Absent absent && absent.deadline() != null && !needed.isZero()) {
-            Duration left = Duration.between(timeline.instant(), absent.deadline());
-            if (needed.compareTo(left) > 0) {
-                log.warn(
-                        "the drain cannot finish before the deadline: it takes up to " + Durations.format(needed)
-                                + ", and " + Durations.format(left.isNegative() ? Duration.ZERO : left) + " remain; "
-                                + advice,
-                        "reason",
-                        absent.reason(),
-                        "deadline",
-                        absent.deadline());
-                return true;
-            }
-        }
-        return false;
+        return report.warnIfLate(needed, advice, notices.now());
     }
 
     /** Returns the line for {@code /readyz} while the instance is absent, and null otherwise. */
     public @Nullable String notReadyBecause() {
-        return reader.reading().presence() instanceof Absent absent ? absent.describe() : null;
+        return report.notReadyBecause();
     }
 
     /** Returns the entries for the status page: the absence, a failing metadata service and failing hooks. */
@@ -316,7 +167,7 @@ public final class Lifecycle implements AutoCloseable {
      * @return false if a hook may still be waiting
      */
     public boolean finish() {
-        return finish(CLOSE_PATIENCE);
+        return finish(Duration.ZERO);
     }
 
     /**
@@ -327,68 +178,13 @@ public final class Lifecycle implements AutoCloseable {
      * @return false if a hook may still be waiting
      */
     public boolean finish(Duration patience) {
-        boolean areDone = true;
-        for (HookClient hook : hooks) {
-            areDone &= isClosed || finish(hook, patience);
-        }
-        boolean isUnread = group.map(GroupStateReader::failure).isPresent();
-        if (!isClosed
-                && isUnread
-                && reader.target().isMissing()
-                && reader.reading().target() == TargetState.UNKNOWN) {
-            log.warn("the lifecycle state is unknown, so no lifecycle hook was completed");
-            areDone = false;
-        }
-        isClosed = true;
-        wake();
-        return areDone;
-    }
-
-    private boolean finish(HookClient hook, Duration patience) {
-        Supplier<Action> pending = () -> hook.pending(reader.reading().target(), progress);
-        await(() -> pending.get() != Action.COMPLETE, CLOSE_PATIENCE);
-        await(() -> pending.get() != Action.COMPLETE || hook.isRefused(), patience.minus(CLOSE_PATIENCE));
-        Action left = pending.get();
-        if (left != Action.NONE) {
-            String problem = left == Action.COMPLETE
-                    ? "could not confirm that the lifecycle hook is completed"
-                    : "the lifecycle hook was not completed because the instance has not left";
-            log.warn(
-                    problem + "; the instance may wait for its timeout",
-                    "hook",
-                    hook.hook().name());
-        }
-        return left == Action.NONE;
+        boolean areDone = hooks.finish(patience);
+        return notices.close() && areDone;
     }
 
     /** Calls {@link #finish()} and ignores its result. */
     @Override
     public void close() {
         finish();
-    }
-
-    private void wake() {
-        CompletableFuture<Void> change;
-        synchronized (this) {
-            change = nextChange;
-            nextChange = new CompletableFuture<>();
-        }
-        change.complete(null);
-    }
-
-    /** Waits until the condition holds or the time is over, and returns whether the condition holds. */
-    private boolean await(BooleanSupplier condition, Duration limit) {
-        long start = timeline.nanoTime();
-        while (true) {
-            CompletableFuture<Void> change = nextChange;
-            if (condition.getAsBoolean()) {
-                return true;
-            }
-            Duration left = limit.minus(timeline.since(start));
-            if (left.isNegative() || left.isZero()) {
-                return false;
-            }
-            timeline.await(left, change);
-        }
     }
 }

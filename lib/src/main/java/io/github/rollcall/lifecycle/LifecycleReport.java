@@ -4,10 +4,15 @@ import io.github.rollcall.lifecycle.Presence.Absent;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Status.Level;
 import io.github.rollcall.process.Status.Notice;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Presents the notices and hooks on the status page and as metrics. Thread-safe. */
 @NullMarked
@@ -69,5 +74,31 @@ final class LifecycleReport {
                 "1 if the last check or call for the lifecycle hook failed",
                 new Metrics.Each<>("hook", () -> hooks, hook -> hook.hook().name()),
                 hook -> hook.failure() == null ? 0 : 1);
+    }
+
+    boolean warnIfLate(Duration needed, String advice, Instant now) {
+        if (reader.reading().presence() instanceof Absent absent && absent.deadline() != null && !needed.isZero()) {
+            Duration left = Duration.between(now, absent.deadline());
+            if (needed.compareTo(left) > 0) {
+                Log.of("lifecycle")
+                        .warn(
+                                "the drain cannot finish before the deadline: it takes up to "
+                                        + Durations.format(needed)
+                                        + ", and " + Durations.format(left.isNegative() ? Duration.ZERO : left)
+                                        + " remain; "
+                                        + advice,
+                                "reason",
+                                absent.reason(),
+                                "deadline",
+                                absent.deadline());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Nullable
+    String notReadyBecause() {
+        return reader.reading().presence() instanceof Absent absent ? absent.describe() : null;
     }
 }

@@ -49,6 +49,7 @@ public final class MembershipSearch {
     private final Supplier<Optional<String>> vpc;
     private final Set<String> otherAddresses = new HashSet<>();
     private final Set<String> searchedGroups = new HashSet<>();
+    private List<TargetGroup> skippedGroups = List.of();
     private final List<Match> addressMatches = new ArrayList<>();
 
     /**
@@ -90,6 +91,23 @@ public final class MembershipSearch {
         }
     }
 
+    /**
+     * Checks that the last search was complete although the instance's address may be unknown. Without an address, a search
+     * skips the target groups of type {@code ip}. This needs one call per skipped group, up to the first that has a member.
+     *
+     * @throws RollcallException if such a group has a member or cannot be read
+     */
+    public void checkAddressIsNotNeeded() {
+        for (TargetGroup group : skippedGroups) {
+            if (!members(group, TargetGroupClient.of(client(), group, null)).isEmpty()) {
+                throw new RollcallException(
+                        ExitCode.CONFIG,
+                        "target group " + group.targetGroupName() + " is of type ip, and the instance's address is"
+                                + " unknown; add --private-ip");
+            }
+        }
+    }
+
     private static void attempt(Runnable step, List<RollcallException> failures) {
         try {
             step.run();
@@ -110,12 +128,17 @@ public final class MembershipSearch {
 
     private void searchGroups(
             InstanceIdentity instance, BiConsumer<String, LoadBalancer> found, List<RollcallException> failures) {
-        List<TargetGroup> groups =
-                AwsErrors.translate(() -> client().describeTargetGroupsPaginator().targetGroups().stream()
-                        .filter(group -> group.targetType() == TargetTypeEnum.INSTANCE
-                                || (group.targetType() == TargetTypeEnum.IP && instance.privateIp() != null))
-                        .filter(group -> !searchedGroups.contains(group.targetGroupArn()))
-                        .toList());
+        List<TargetGroup> all = AwsErrors.translate(() ->
+                client().describeTargetGroupsPaginator().targetGroups().stream().toList());
+        boolean hasAddress = instance.privateIp() != null || instance.ipv6() != null || !otherAddresses.isEmpty();
+        skippedGroups = all.stream()
+                .filter(group -> group.targetType() == TargetTypeEnum.IP && !hasAddress)
+                .toList();
+        List<TargetGroup> groups = all.stream()
+                .filter(group -> group.targetType() == TargetTypeEnum.INSTANCE
+                        || (group.targetType() == TargetTypeEnum.IP && hasAddress))
+                .filter(group -> !searchedGroups.contains(group.targetGroupArn()))
+                .toList();
         ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT_CALLS, new DaemonThreads("search"));
         Map<String, CompletableFuture<List<Match>>> results = new LinkedHashMap<>();
         groups.forEach(group -> results.put(
@@ -137,20 +160,26 @@ public final class MembershipSearch {
 
     private List<Match> matches(TargetGroup group, InstanceIdentity instance) {
         TargetGroupClient client = TargetGroupClient.of(client(), group, null);
+        return members(group, client).stream()
+                .filter(member -> member.id().equals(instance.id())
+                        || member.id().equals(instance.privateIp())
+                        || member.id().equals(instance.ipv6())
+                        || otherAddresses.contains(member.id()))
+                .map(member -> new Match(
+                        group,
+                        member.port() == null ? group.port() : member.port(),
+                        member.id().equals(instance.id()) || client.isOutside(member)
+                                ? Scope.ANY_VPC
+                                : Scope.VPC_OF_GROUP))
+                .toList();
+    }
+
+    /** Returns the members that are registered or are being drained. A deleted group has none. */
+    private static List<Member> members(TargetGroup group, TargetGroupClient client) {
         try {
             return client.health().stream()
                     .filter(health -> health.state() != MemberHealth.State.ABSENT)
                     .map(MemberHealth::member)
-                    .filter(member -> member.id().equals(instance.id())
-                            || member.id().equals(instance.privateIp())
-                            || member.id().equals(instance.ipv6())
-                            || otherAddresses.contains(member.id()))
-                    .map(member -> new Match(
-                            group,
-                            member.port() == null ? group.port() : member.port(),
-                            member.id().equals(instance.id()) || client.isOutside(member)
-                                    ? Scope.ANY_VPC
-                                    : Scope.VPC_OF_GROUP))
                     .toList();
         } catch (RollcallException e) {
             if (AwsErrors.isNotFound(e)) {

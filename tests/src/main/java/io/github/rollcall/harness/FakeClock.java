@@ -1,12 +1,15 @@
 package io.github.rollcall.harness;
 
+import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** A time that passes only when something sleeps, or when a test says so. Thread-safe. */
 public final class FakeClock implements LongSupplier, BiConsumer<Duration, CompletableFuture<?>> {
@@ -38,6 +41,38 @@ public final class FakeClock implements LongSupplier, BiConsumer<Duration, Compl
     /** The time since its beginning. */
     public synchronized Duration elapsed() {
         return Duration.ofNanos(nanos);
+    }
+
+    /** Returns this clock as a timeline for a single thread. A task that is started runs immediately, and there is no jitter. */
+    public Timeline timeline() {
+        return new Timeline() {
+            @Override
+            public long nanoTime() {
+                return getAsLong();
+            }
+
+            @Override
+            public Instant instant() {
+                return Instant.EPOCH.plus(elapsed());
+            }
+
+            @Override
+            public double random() {
+                return 0.5;
+            }
+
+            @Override
+            public void start(String name, Runnable task) {
+                task.run();
+            }
+
+            @Override
+            public void await(Duration limit, CompletableFuture<?>... events) {
+                if (Stream.of(events).noneMatch(CompletableFuture::isDone)) {
+                    advance(limit);
+                }
+            }
+        };
     }
 
     /** A way to end runs by code, with this clock. */

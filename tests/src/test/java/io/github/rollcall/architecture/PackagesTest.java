@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.github.rollcall.compatibility.Promise;
+import io.github.rollcall.lifecycle.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ class PackagesTest {
             "loadbalancer", List.of("aws", "ec2", "check", "tool"),
             "etcd", List.of("check", "tool"),
             "lifecycle", List.of("aws", "ec2", "process", "check", "tool"),
-            "membership", List.of("etcd", "loadbalancer", "aws", "ec2", "check", "tool"));
+            "membership", List.of("lifecycle", "etcd", "loadbalancer", "aws", "ec2", "check", "tool"));
 
     private static final List<String> TOOLS =
             List.of("elbpresence", "lbmanager", "clustercron", "etcdcluster", "containers", "install");
@@ -155,6 +156,14 @@ class PackagesTest {
         return type.getModifiers().contains(JavaModifier.PUBLIC)
                 && !Promise.excludes(type.getName())
                 && type.getEnclosingClass().map(PackagesTest::isApi).orElse(true);
+    }
+
+    /** The hooks' own rules read the value, and only the two sequences report it. */
+    @Test
+    void onlyTheSequencesReportThatAnInstanceIsOut() {
+        assertThat(LIBRARY.get(Progress.class).getField("OUT").getAccessesToSelf())
+                .extracting(access -> access.getOriginOwner().getSimpleName())
+                .containsOnly("Progress", "HookRules", "LeaveSteps", "MembershipLoop");
     }
 
     @Test

@@ -76,7 +76,7 @@ class EtcdPresenceDrainTest extends EtcdPresenceScene {
         assertThat(etcd().all(path + "/")).isEmpty();
         assertThat(run.isAlive()).isTrue();
         assertThat(Files.readAllLines(classes))
-                .anyMatch(line -> line.contains(".Handover "))
+                .anyMatch(line -> line.contains(".HostTraffic "))
                 .noneMatch(line -> line.contains(" software.amazon."));
     }
 

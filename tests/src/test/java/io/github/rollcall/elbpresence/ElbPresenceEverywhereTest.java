@@ -11,6 +11,7 @@ import io.github.rollcall.harness.TrafficBalancer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
@@ -150,9 +151,24 @@ class ElbPresenceEverywhereTest extends InstanceScene {
     void aGroupDeletedDuringTheSearchIsSkipped() {
         aws.error("DescribeTargetHealth", ALWAYS, 400, "TargetGroupNotFound", "Not found");
 
+        moto.targetGroup(TargetTypeEnum.IP);
+
         Run run = everywhere.args("--instance-id", id).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).contains("target groups of type ip were not searched");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--deregister-only,78", "--deregister-only --dry-run,78", "--deregister-only --check,78", "--status,0"})
+    void anAddressIsNeededOnlyIfAGroupOfAddressesHasAMember(String mode, int exit) {
+        String addresses = moto.targetGroup(TargetTypeEnum.IP);
+        InProcess remote = elbPresence("--everywhere", "--instance-id", id).args(mode.split(" "));
+        assertThat(remote.run().exit()).isZero();
+        register("--target-group", addresses);
+
+        Run run = remote.run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.out() + run.err()).contains("--private-ip");
     }
 }

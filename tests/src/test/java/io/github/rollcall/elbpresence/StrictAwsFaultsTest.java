@@ -134,6 +134,62 @@ class StrictAwsFaultsTest {
     }
 
     @Test
+    void aStopAfterANoticeRepeatsNoFinishedStep() {
+        InProcess.logOf(() -> {
+            inService("--target-group api --leave-on scale-in --drain-timeout 2m --linger 1h");
+            instance.standby();
+            simulation.sleep(ofHours(2));
+            int calls = aws.calls(StrictAws.ANY).size();
+
+            run.stop();
+
+            assertThat(simulation.runUntil(() -> run.exitCode() != null, ofSeconds(1)))
+                    .isTrue();
+            assertThat(run.exitCode()).isZero();
+            assertThat(aws.calls(StrictAws.ANY)).hasSize(calls);
+        });
+    }
+
+    @Test
+    void aStopSucceedsIfADrainThatTimedOutUnderANoticeHasEndedSince() {
+        InProcess.logOf(() -> {
+            inService("--target-group api --leave-on scale-in --drain-timeout 20s");
+            instance.standby();
+            simulation.sleep(ofMinutes(2));
+
+            run.stop();
+
+            assertThat(exitCode()).isZero();
+        });
+    }
+
+    @Test
+    void aDeregistrationIsRetriedBeyondTheStopTimeoutWhileANoticeApplies() {
+        String log = InProcess.logOf(() -> {
+            inService("--target-group api --leave-on scale-in");
+            aws.throttle(DEREGISTER, ofMinutes(10));
+            instance.standby();
+            simulation.sleep(ofMinutes(11));
+        });
+
+        assertThat(api.registered()).isEmpty();
+        assertThat(log).containsOnlyOnce("may still be registered");
+    }
+
+    @Test
+    void aShortDrainTimeoutSufficesForAnInstanceThatHasAlreadyLeft() {
+        InProcess.logOf(() -> {
+            instance.terminate();
+            run = new SimulatedPresence(simulation, aws, HOOKED + " --drain-timeout 3s")
+                    .start(instance, ElbPresenceService::deregisterOnly);
+
+            assertThat(exitCode()).isZero();
+        });
+
+        assertThat(statesAtCompletion).containsExactly(State.ABSENT);
+    }
+
+    @Test
     void aScaleInDuringAStopWaitsForTheDrain() {
         InProcess.logOf(() -> {
             inService(HOOKED);

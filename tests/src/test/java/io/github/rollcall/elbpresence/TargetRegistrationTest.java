@@ -3,11 +3,13 @@ package io.github.rollcall.elbpresence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.elbpresence.TargetDeparture.Limits;
-import io.github.rollcall.elbpresence.TargetDeparture.Result;
 import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.lifecycle.internal.Wakeup;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
+import io.github.rollcall.lifecycle.internal.sequence.ServiceSequence;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
@@ -19,8 +21,6 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,15 +35,15 @@ class TargetRegistrationTest {
     private final FakeClock clock = new FakeClock();
     private final Shutdown shutdown = clock.shutdown();
     private final TimingOptions timing = new TimingOptions();
+    private final Timeline timeline = clock.timeline();
     private final Balancer web = new Balancer();
     private final Target target = new Target(
             "elb/web",
             this::find,
             () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
             new ChangeHistory(),
-            Timeline.system());
-    private TargetRegistration registration = new TargetRegistration(target, timing, Period.until(shutdown));
-    private final TargetDeparture departure = new TargetDeparture(target, new OtherPorts());
+            timeline);
+    private TargetRegistration registration = new TargetRegistration(target, timing, Period.until(shutdown, timeline));
 
     private boolean isLookupThrottled;
 
@@ -59,10 +59,12 @@ class TargetRegistrationTest {
         registration.keepRegistered(idlePoll, onRound);
     }
 
-    private Result leave(long retryUntil, BooleanSupplier isServing) {
-        return departure.leave(
-                Period.last(shutdown),
-                new Limits(retryUntil, timing.drainTimeout, Optional.of(isServing), () -> false));
+    /** Runs {@code --deregister-only} on the target, and returns the exit code. */
+    private int leave() {
+        TargetRoute route = new TargetRoute(target, new OtherPorts(), TargetRoute.Aftercare.NONE);
+        return new ServiceSequence(
+                        Lifecycle.none(), timing.policy(Duration.ZERO), shutdown, new Wakeup(timeline), target.log())
+                .leaveOnce(found -> found.accept(route));
     }
 
     private static Exception error(String code) {
@@ -237,24 +239,13 @@ class TargetRegistrationTest {
     void aGroupDeletedDuringTheDrainIsDrainedAlsoWhenThrottled() {
         timing.drainTimeout = MINUTE;
 
-        Result result = leave(Long.MAX_VALUE, () -> {
+        web.onQuestion = () -> {
             web.isDeleted = true;
             isLookupThrottled = true;
-            return true;
-        });
+        };
 
-        assertThat(result).isEqualTo(new Result.Left());
-    }
-
-    @Test
-    void theDrainIsNotWaitedForOnceTheCommandHasEnded() {
-        timing.drainTimeout = MINUTE;
-        web.begins(State.DRAINING, MINUTE);
-
-        String log = InProcess.logOf(
-                () -> leave(Long.MAX_VALUE, () -> clock.elapsed().isZero()));
-
-        assertThat(log).contains("stopped waiting for the drain because the command has exited");
+        assertThat(leave()).isZero();
+        assertThat(isLookupThrottled).isTrue();
     }
 
     @Test
@@ -262,7 +253,7 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.shown = State.ABSENT;
 
-        assertThat(leave(timing.stopTimeout.toNanos(), () -> false)).isEqualTo(new Result.Left());
+        assertThat(leave()).isZero();
 
         assertThat(web.isRegistered).isFalse();
     }
@@ -272,7 +263,7 @@ class TargetRegistrationTest {
         keepFor(MINUTE);
         web.isDeleted = true;
 
-        assertThat(leave(Long.MAX_VALUE, () -> false)).isEqualTo(new Result.Left());
+        assertThat(leave()).isZero();
 
         assertThat(web.isRegistered).isFalse();
     }
@@ -292,10 +283,22 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.throttledUntil = Duration.ofSeconds(29);
 
-        Result result = leave(timing.stopTimeout.toNanos(), () -> false);
+        int result = leave();
 
-        assertThat(result).isEqualTo(new Result.Left());
+        assertThat(result).isZero();
         assertThat(web.isRegistered).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"69,75", "77,77"})
+    void deregisterOnlyGivesUpAfterTheStopTimeoutAndNamesARefusal(int failure, int code) {
+        web.onDeregistration = () -> {
+            clock.advance(timing.stopTimeout);
+            throw new RollcallException(failure, "failed slowly");
+        };
+
+        assertThat(leave()).isEqualTo(code);
+        assertThat(clock.elapsed()).as("the first attempt's time counts").isEqualTo(timing.stopTimeout);
     }
 
     @Test
@@ -303,7 +306,7 @@ class TargetRegistrationTest {
         web.isRegistered = true;
         web.throttledUntil = Duration.ofSeconds(20);
 
-        leave(timing.stopTimeout.toNanos(), () -> false);
+        leave();
 
         assertThat(web.isRegistered).isFalse();
         assertThat(web.questions).isZero();
@@ -320,7 +323,7 @@ class TargetRegistrationTest {
         });
         int questions = web.questions;
 
-        assertThat(leave(timing.stopTimeout.toNanos(), () -> false)).isEqualTo(new Result.Left());
+        assertThat(leave()).isZero();
 
         assertThat(web.registrations).isEqualTo(1);
         assertThat(web.isRegistered).isFalse();
@@ -332,8 +335,8 @@ class TargetRegistrationTest {
     void aQuickReturnSurvivesADeregistrationThatShowsLate() {
         web.isRegistered = true;
         target.refreshHealth();
-        leave(Long.MAX_VALUE, () -> false);
-        registration = new TargetRegistration(target, timing, Period.until(shutdown));
+        leave();
+        registration = new TargetRegistration(target, timing, Period.until(shutdown, timeline));
 
         keep(TimingOptions.NEVER, () -> {
             if (clock.elapsed().isZero()) {
@@ -348,33 +351,12 @@ class TargetRegistrationTest {
         assertThat(web.isRegistered).isTrue();
     }
 
-    @Test
-    void aResumedDepartureRepeatsNoFinishedStep() {
-        timing.drainTimeout = MINUTE;
-        leave(Long.MAX_VALUE, () -> true);
-        int questions = web.questions;
-        web.throttledUntil = TimingOptions.NEVER;
-
-        assertThat(leave(0, () -> true)).isEqualTo(new Result.Left());
-        assertThat(web.questions).isEqualTo(questions);
-    }
-
-    @Test
-    void aDeregistrationThatTimedOutIsRetriedWhileAbsent() {
-        web.isRegistered = true;
-        web.throttledUntil = MINUTE.multipliedBy(10);
-        assertThat(leave(MINUTE.toNanos(), () -> true)).isInstanceOf(Result.NotDeregistered.class);
-
-        departure.leaveUntilOut(Period.until(shutdown), new Limits(0, Duration.ZERO, Optional.empty(), () -> false));
-
-        assertThat(web.isRegistered).isFalse();
-    }
-
     private final class Balancer implements LoadBalancer {
         private boolean isRegistered;
         private int registrations;
         private int questions;
         private Runnable onQuestion = () -> {};
+        private Runnable onDeregistration = () -> {};
         private boolean isHidden;
         /** Where it is registered. */
         private State shown = State.IN_SERVICE;
@@ -425,6 +407,7 @@ class TargetRegistrationTest {
 
         @Override
         public void deregister(List<Member> members) {
+            onDeregistration.run();
             if (clock.elapsed().compareTo(throttledUntil) < 0) {
                 throw new RollcallException(ExitCode.TEMPORARY, "throttled");
             }

@@ -22,7 +22,7 @@ import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.membership.internal.observe.MemberWait;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -672,7 +672,7 @@ class LoadBalancerReconcilerTest {
         wake(loop);
 
         assertThat(aws.now()).isEmpty();
-        time.pass(MemberWait.LISTING_DELAY);
+        time.pass(TrafficRule.VISIBLE_WITHIN);
         assertThat(store.managed()).isEmpty();
     }
 
@@ -691,7 +691,7 @@ class LoadBalancerReconcilerTest {
         time.runAll();
 
         assertThat(aws.now()).isEmpty();
-        time.pass(MemberWait.LISTING_DELAY);
+        time.pass(TrafficRule.VISIBLE_WITHIN);
         assertThat(store.managed()).isEmpty();
     }
 
@@ -725,7 +725,7 @@ class LoadBalancerReconcilerTest {
         aws.shown = () -> aws.members;
         delete("i-1");
         wake(loop);
-        time.pass(MemberWait.LISTING_DELAY);
+        time.pass(TrafficRule.VISIBLE_WITHIN);
         assertThat(store.managed()).isEmpty();
         time.pass(Duration.ofSeconds(9));
         loop.forgetReleased();
@@ -763,7 +763,7 @@ class LoadBalancerReconcilerTest {
         time.pass(Duration.ofSeconds(4));
         assertThat(next.whenSettled()).as("--once waits too").isNotDone();
         aws.shown = () -> aws.members;
-        time.pass(MemberWait.LISTING_DELAY);
+        time.pass(TrafficRule.VISIBLE_WITHIN);
 
         assertThat(aws.now()).isEmpty();
         assertThat(store.managed()).isEmpty();

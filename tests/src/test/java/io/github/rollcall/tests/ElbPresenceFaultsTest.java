@@ -18,13 +18,11 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.TimingOptions;
 import io.github.rollcall.harness.AwsProxy;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.process.Monitoring;
-import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.List;
@@ -482,23 +480,6 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         ElbPresenceService service = new ElbPresenceService(clients, identity, new TimingOptions(), shutdown);
         service.add(List.of("web"), List.of());
         return service;
-    }
-
-    @ParameterizedTest
-    @CsvSource({"69,75", "77,77"})
-    void deregisterOnlyGivesUpAfterTheStopTimeoutAndNamesARefusal(int failure, int code) {
-        FakeClock clock = new FakeClock();
-        Duration stopTimeout = Duration.ofSeconds(90);
-        ElbPresenceService service = service(
-                () -> {
-                    clock.advance(stopTimeout);
-                    throw new RollcallException(failure, "as a test has it");
-                },
-                clock.shutdown());
-
-        assertThat(service.deregisterOnly()).isEqualTo(code);
-
-        assertThat(clock.elapsed()).as("the first attempt's time counts").isEqualTo(stopTimeout);
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -43,6 +44,9 @@ public final class SimulatedPresence {
         @Option(names = "--remote", description = "Stands for --instance-id on another host.")
         boolean isRemote;
 
+        @Option(names = "--everywhere")
+        boolean isEverywhere;
+
         @Mixin
         TimingOptions timing = new TimingOptions();
 
@@ -62,6 +66,16 @@ public final class SimulatedPresence {
         private Run(Simulation.Host host) {
             this.host = host;
             this.shutdown = host.shutdown();
+        }
+
+        /** Returns the threads and the clock of this process. */
+        public Simulation.Host host() {
+            return host;
+        }
+
+        /** Returns the shutdown of this process. */
+        public Shutdown shutdown() {
+            return shutdown;
         }
 
         /** Requests a stop, as SIGTERM does. */
@@ -101,20 +115,33 @@ public final class SimulatedPresence {
 
     /** Starts a mode such as {@link ElbPresenceService#deregisterOnly}. */
     public Run start(ScalingInstance instance, ToIntFunction<ElbPresenceService> mode) {
+        return startOther(instance, (lifecycle, run) -> {
+            ElbPresenceService service = service(instance, lifecycle, run);
+            service.add(options.elbs, options.groups.stream().map(Ref::parse).toList());
+            if (options.isEverywhere) {
+                service.addEverywhere(Optional::empty);
+            }
+            return mode.applyAsInt(service);
+        });
+    }
+
+    /** Starts another tool with the lifecycle that the options describe. */
+    public Run startOther(ScalingInstance instance, ToIntBiFunction<Lifecycle, Run> tool) {
         Run run = new Run(simulation.host());
-        ElbPresenceService service = service(instance, run);
-        service.add(options.elbs, options.groups.stream().map(Ref::parse).toList());
         run.host.start(instance.id(), () -> {
-            run.exitCode = mode.applyAsInt(service);
+            run.exitCode = tool.applyAsInt(lifecycle(instance, run), run);
             simulation.after(Duration.ZERO, run::kill);
         });
         return run;
     }
 
-    /** The constructors that take a timeline are package-private, so that they do not become part of the API. */
-    private ElbPresenceService service(ScalingInstance instance, Run run) {
+    private static Supplier<InstanceIdentity> identity(ScalingInstance instance) {
+        return () -> new InstanceIdentity(instance.id(), null, StrictAws.REGION, null);
+    }
+
+    /** The factories that take a timeline are package-private, so that they do not become part of the API. */
+    private Lifecycle lifecycle(ScalingInstance instance, Run run) {
         AwsClients clients = aws.clients(instance.id(), RETRIES);
-        Supplier<InstanceIdentity> identity = () -> new InstanceIdentity(instance.id(), null, StrictAws.REGION, null);
         Function<String, Optional<String>> metadata = options.isRemote ? path -> Optional.empty() : instance::metadata;
         BooleanSupplier isRemote = () -> options.isRemote;
         try {
@@ -127,9 +154,17 @@ public final class SimulatedPresence {
                     AwsClients.class,
                     Timeline.class);
             factory.setAccessible(true);
-            Object lifecycle = options.hooks.isEnabled() || options.leave.isEnabled()
-                    ? factory.invoke(options.hooks, options.leave, metadata, isRemote, identity, clients, run.host)
+            return options.hooks.isEnabled() || options.leave.isEnabled()
+                    ? (Lifecycle) factory.invoke(
+                            options.hooks, options.leave, metadata, isRemote, identity(instance), clients, run.host)
                     : Lifecycle.none();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("the factory of HookOptions has changed", e);
+        }
+    }
+
+    private ElbPresenceService service(ScalingInstance instance, Lifecycle lifecycle, Run run) {
+        try {
             Constructor<ElbPresenceService> constructor = ElbPresenceService.class.getDeclaredConstructor(
                     AwsClients.class,
                     Supplier.class,
@@ -138,7 +173,13 @@ public final class SimulatedPresence {
                     Lifecycle.class,
                     Timeline.class);
             constructor.setAccessible(true);
-            return constructor.newInstance(clients, identity, options.timing, run.shutdown, lifecycle, run.host);
+            return constructor.newInstance(
+                    aws.clients(instance.id(), RETRIES),
+                    identity(instance),
+                    options.timing,
+                    run.shutdown,
+                    lifecycle,
+                    run.host);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the constructors of elb-presence have changed", e);
         }

@@ -9,12 +9,13 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lifecycle.internal.sequence.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.observe.AwsMemberSource;
-import io.github.rollcall.membership.internal.observe.Goal;
-import io.github.rollcall.membership.internal.observe.MemberWait;
+import io.github.rollcall.membership.internal.observe.KeyObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,17 +176,12 @@ final class Campaign implements AutoCloseable {
         AtomicInteger waiting = new AtomicInteger(group.candidates().size());
         for (String member : group.candidates()) {
             etcd.delete(group.folder() + member);
-            time.host().start(member, () -> {
-                MemberWait wait = new MemberWait(
-                        new AwsMemberSource(aws.clients(member, 2)),
-                        (kind, name) -> Optional.empty(),
-                        time::nanoTime,
-                        random::nextDouble);
-                MemberWait.Outcome outcome = wait.until(
-                        Goal.DRAINED, List.of(MemberKey.parse(group.folder() + member)), drainTimeout, delay -> {
-                            time.sleep(delay);
-                            return true;
-                        });
+            Simulation.Host host = time.host();
+            host.start(member, () -> {
+                KeyObserver observer =
+                        new KeyObserver(new AwsMemberSource(aws.clients(member, 2)), (kind, name) -> Optional.empty());
+                LeaveOutcome outcome = observer.awaitDrain(
+                        List.of(MemberKey.parse(group.folder() + member)), drainTimeout, Period.endless(host));
                 assertThat(aws.targetGroup("api0").state(member))
                         .as("%s after %s", member, outcome)
                         .isEqualTo(Balancer.State.ABSENT);

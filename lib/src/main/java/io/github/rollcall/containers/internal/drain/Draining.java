@@ -22,12 +22,7 @@ public record Draining(
         Duration timeout,
         Duration ttl) {
     /** Returns the settings that only withdraw the containers during a notice. */
-    public static Draining withoutWaits(Lifecycle lifecycle) {
-        return new Draining(lifecycle, Optional.empty(), false, Duration.ZERO, Duration.ZERO, Duration.ZERO);
-    }
-
-    /** Returns true if there is anything to wait for. */
-    public boolean hasWaits() {
-        return aws.isPresent() || !linger.isZero();
+    public static Draining withoutWaits(Lifecycle lifecycle, Duration ttl) {
+        return new Draining(lifecycle, Optional.empty(), false, Duration.ZERO, Duration.ZERO, ttl);
     }
 }

@@ -5,6 +5,8 @@ import io.github.rollcall.etcd.LeasedKeys;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +26,62 @@ public final class AnnouncedKey {
         DELETED_BY_OTHERS
     }
 
+    /** The part of {@link LeasedKeys} that the key needs. A simulation replaces it. */
+    public interface Storage {
+        /** Starts to make etcd hold exactly these keys. */
+        void setDesired(Map<String, String> keys);
+
+        /** Returns why etcd does not have the desired keys, or null if it has them. */
+        @Nullable
+        String notInSyncBecause();
+
+        /** Returns true if etcd has confirmed the desired keys. */
+        boolean isInSync();
+
+        /** Deletes the keys permanently, and returns true if etcd has confirmed that in time. */
+        boolean close();
+    }
+
+    private record Leased(LeasedKeys keys) implements Storage {
+        @Override
+        public void setDesired(Map<String, String> desired) {
+            keys.setDesired(desired);
+        }
+
+        @Override
+        public @Nullable String notInSyncBecause() {
+            return keys.notInSyncBecause();
+        }
+
+        @Override
+        public boolean isInSync() {
+            return keys.isInSync();
+        }
+
+        @Override
+        public boolean close() {
+            return keys.close(CLOSE_TIMEOUT).join();
+        }
+    }
+
     private final String text;
     private final String etcdKey;
-    private final LeasedKeys lease;
+    private final Storage lease;
     private State state = State.WITHDRAWN;
     private volatile Runnable listener = () -> {};
 
     public AnnouncedKey(EtcdConnection etcd, String configPath, String text, Duration ttl, Duration resync) {
+        this(
+                configPath,
+                text,
+                (deleted, confirmed) -> new Leased(new LeasedKeys(etcd, text, ttl, resync, deleted, confirmed)));
+    }
+
+    /** Creates a key whose storage is made from two listeners: one for a deletion by others, and one for a confirmation. */
+    public AnnouncedKey(String configPath, String text, BiFunction<Runnable, Runnable, Storage> storage) {
         this.text = text;
         etcdKey = configPath + "/" + text;
-        lease = new LeasedKeys(etcd, text, ttl, resync, this::deleted, () -> listener.run());
+        lease = storage.apply(this::deleted, () -> listener.run());
     }
 
     public String text() {
@@ -52,8 +100,9 @@ public final class AnnouncedKey {
         }
     }
 
-    synchronized void withdraw() {
-        if (state == State.ANNOUNCED) {
+    /** The condition is tested under the lock, so that a late withdrawal cannot undo the next announcement. */
+    synchronized void withdrawUnless(BooleanSupplier isOutdated) {
+        if (state == State.ANNOUNCED && !isOutdated.getAsBoolean()) {
             state = State.WITHDRAWN;
             lease.setDesired(Map.of());
         }
@@ -73,11 +122,6 @@ public final class AnnouncedKey {
         return state != State.ANNOUNCED && lease.isInSync();
     }
 
-    /** Returns true if {@link #announce} would write the key. */
-    synchronized boolean isSuspended() {
-        return state == State.WITHDRAWN;
-    }
-
     synchronized boolean wasDeletedByOthers() {
         return state == State.DELETED_BY_OTHERS;
     }
@@ -89,6 +133,6 @@ public final class AnnouncedKey {
 
     /** Deletes the key permanently, and returns true if etcd has confirmed that in time. */
     public boolean close() {
-        return lease.close(CLOSE_TIMEOUT).join();
+        return lease.close();
     }
 }

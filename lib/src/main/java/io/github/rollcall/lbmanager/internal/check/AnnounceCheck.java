@@ -14,7 +14,7 @@ import io.github.rollcall.etcd.internal.check.EtcdChecks;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.internal.announce.Announcement;
+import io.github.rollcall.lbmanager.internal.announce.AnnounceWaits;
 import io.github.rollcall.lbmanager.internal.status.HealthCache;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
@@ -44,7 +44,7 @@ public final class AnnounceCheck {
     private final AwsClients aws;
     private final LoadBalancerApis apis;
     private final IdentityOptions identity;
-    private final Announcement.Waits waits;
+    private final AnnounceWaits waits;
     private final LeaveOptions leave;
     private final HookOptions hooks;
 
@@ -52,7 +52,7 @@ public final class AnnounceCheck {
             AwsClients aws,
             LoadBalancerApis apis,
             IdentityOptions identity,
-            Announcement.Waits waits,
+            AnnounceWaits waits,
             LeaveOptions leave,
             HookOptions hooks) {
         this.aws = aws;
@@ -120,7 +120,7 @@ public final class AnnounceCheck {
     }
 
     private boolean needsAws() {
-        return hooks.isEnabled() || waits.readiness() == Announcement.Readiness.IN_SERVICE;
+        return hooks.isEnabled() || waits.readiness() == AnnounceWaits.ReadyWhen.IN_SERVICE;
     }
 
     private static String complete(Key key) {

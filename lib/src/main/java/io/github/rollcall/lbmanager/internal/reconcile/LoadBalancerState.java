@@ -6,7 +6,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Management;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Reliability;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.MemberWait;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
@@ -155,7 +155,7 @@ public final class LoadBalancerState {
         awaitsReliableRead = true;
         Instant now = clock.instant();
         // A clock that was set back must not prolong the wait.
-        reliableFrom = Collections.min(List.of(reliableFrom, now.plus(MemberWait.LISTING_DELAY)));
+        reliableFrom = Collections.min(List.of(reliableFrom, now.plus(TrafficRule.VISIBLE_WITHIN)));
         return now.isBefore(reliableFrom) ? Duration.between(now, reliableFrom) : Duration.ZERO;
     }
 
@@ -190,7 +190,7 @@ public final class LoadBalancerState {
     }
 
     private void mayHaveChanged() {
-        reliableFrom = clock.instant().plus(MemberWait.LISTING_DELAY);
+        reliableFrom = clock.instant().plus(TrafficRule.VISIBLE_WITHIN);
         isProvisional = true;
     }
 
@@ -248,7 +248,7 @@ public final class LoadBalancerState {
     public synchronized void changed(Observation.Members result) {
         assume(result);
         isChanging = false;
-        reliableFrom = clock.instant().plus(MemberWait.LISTING_DELAY);
+        reliableFrom = clock.instant().plus(TrafficRule.VISIBLE_WITHIN);
         outage.recovered();
         lastSuccess = clock.instant();
     }

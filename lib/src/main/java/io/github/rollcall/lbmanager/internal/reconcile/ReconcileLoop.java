@@ -5,7 +5,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.RequestBudget;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.MemberWait;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
@@ -231,7 +231,10 @@ public final class ReconcileLoop {
         LoadBalancerState state = states.get(id);
         if (state != null
                 && isReleased(state)
-                && state.snapshot().lastSuccess().plus(MemberWait.LISTING_DELAY).isBefore(clock.instant())) {
+                && state.snapshot()
+                        .lastSuccess()
+                        .plus(TrafficRule.VISIBLE_WITHIN)
+                        .isBefore(clock.instant())) {
             states.remove(id);
         }
     }

@@ -180,7 +180,8 @@ public final class TrafficWatch {
                     lastState = states.get(i);
                     lastReason =
                             members.get(i).member() + " is " + members.get(i).words();
-                    isPremature = cause == Cause.KEY
+                    boolean isAbsent = members.get(i).state() == MemberHealth.State.ABSENT;
+                    isPremature = (cause == Cause.KEY || (cause == Cause.DEREGISTRATION && isAbsent))
                             && members.stream().allMatch(health -> isWanted.test(judge(health, Set.of())));
                     return Optional.empty();
                 }

@@ -12,17 +12,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads the health of some members of one load balancer, with one request if possible. It is not thread-safe. */
 @NullMarked
 final class MemberReader {
+    static final String MISSING =
+            "the load balancer or hosted zone does not exist; check the region and the name in the key";
+
     private final MemberSource source;
     private final BalancerKey key;
     private final List<Member> members;
+    private final Set<BalancerKey> found;
     private Optional<LoadBalancer> balancer = Optional.empty();
 
-    MemberReader(MemberSource source, BalancerKey key, List<Member> members) {
+    /** Creates a reader that adds its load balancer to {@code found} as soon as AWS shows that it exists. */
+    MemberReader(MemberSource source, BalancerKey key, List<Member> members, Set<BalancerKey> found) {
+        this.found = found;
         this.source = source;
         this.key = key;
         this.members = members;
@@ -34,6 +41,19 @@ final class MemberReader {
      * @throws RollcallException if a request fails
      */
     Optional<List<MemberHealth>> read() {
+        Optional<List<MemberHealth>> health = request();
+        if (health.isPresent()) {
+            found.add(key);
+        }
+        return health;
+    }
+
+    /** Returns true if this process has seen that the load balancer exists. */
+    boolean wasFound() {
+        return found.contains(key);
+    }
+
+    private Optional<List<MemberHealth>> request() {
         if (key.type() == BalancerType.ROUTE53) {
             return source.addresses(key).map(listed -> members.stream()
                     .map(member -> listed.contains(member)
@@ -66,16 +86,20 @@ final class MemberReader {
 
     private Optional<LoadBalancer> balancer() {
         balancer = balancer.or(() -> source.find(key));
+        // Only a target group is looked up with a request of its own.
+        if (balancer.isPresent() && key.type() == BalancerType.ALB) {
+            found.add(key);
+        }
         return balancer;
     }
 
-    private List<MemberHealth> health(LoadBalancer found) {
+    private List<MemberHealth> health(LoadBalancer from) {
         // The list of all members has explicit ports, and a classic load balancer leaves draining instances out of it.
         if (members.size() == 1 || members.stream().anyMatch(member -> member.port() == null)) {
-            return members.stream().map(found::health).toList();
+            return members.stream().map(from::health).toList();
         }
         Map<Member, MemberHealth> all = new HashMap<>();
-        found.health().forEach(health -> all.put(health.member(), health));
+        from.health().forEach(health -> all.put(health.member(), health));
         return members.stream()
                 .map(member -> all.getOrDefault(member, absent(member)))
                 .toList();

@@ -6,11 +6,14 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.lifecycle.internal.Wakeup;
+import io.github.rollcall.lifecycle.internal.sequence.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberKey;
-import io.github.rollcall.membership.internal.observe.MemberWait.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,7 +25,7 @@ import software.amazon.awssdk.services.route53.model.ChangeAction;
 import software.amazon.awssdk.services.route53.model.ResourceRecord;
 
 /** Waits against the strict AWS on a simulated clock. */
-class MemberWaitTest {
+class KeyObserverTest {
     private static final String TARGET = "alb/us-east-1/api/multiple/i-1";
     private static final String ADDRESS = "route53/eu-west-1/Z1/www.example.com/multiple/10.0.0.1";
     private static final String HEALTH = "DescribeTargetHealth";
@@ -33,19 +36,27 @@ class MemberWaitTest {
     private final StrictAws aws = new StrictAws(time);
     private final Balancer api = aws.targetGroup("api").deregistrationDelay(seconds(25));
     private final Map<String, String> changeIds = new HashMap<>();
+    private final KeyObserver observer = new KeyObserver(
+            new AwsMemberSource(aws.clients("host", 2)),
+            (kind, name) -> Optional.ofNullable(changeIds.get(kind + " " + name)));
 
     private static Duration seconds(int count) {
         return Duration.ofSeconds(count);
     }
 
-    private Outcome until(Goal goal, String... keys) {
-        DnsChangeLog log = (kind, name) -> Optional.ofNullable(changeIds.get(kind + " " + name));
-        return new MemberWait(
-                        new AwsMemberSource(aws.clients("host", 2)), log, time::nanoTime, time.random()::nextDouble)
-                .until(goal, Stream.of(keys).map(MemberKey::parse).toList(), TIMEOUT, delay -> {
-                    time.sleep(delay);
-                    return true;
-                });
+    private LeaveOutcome drain(String... keys) {
+        return observer.awaitDrain(parse(keys), TIMEOUT, Period.endless(time.host()));
+    }
+
+    private static List<MemberKey> parse(String... keys) {
+        return Stream.of(keys).map(MemberKey::parse).toList();
+    }
+
+    private Period tenMinutes() {
+        Wakeup wakeup = new Wakeup(time.host());
+        Duration end = time.elapsed().plus(TIMEOUT);
+        time.after(TIMEOUT, wakeup::wake);
+        return new Period(wakeup, () -> time.elapsed().compareTo(end) >= 0);
     }
 
     private String changeAddress(ChangeAction action) {
@@ -70,7 +81,7 @@ class MemberWaitTest {
         aws.fail(StrictAws.ANY, code, seconds(100));
         time.after(seconds(150), () -> api.deregister(ONE));
 
-        assertThat(until(Goal.DRAINED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(drain(TARGET)).isEqualTo(new LeaveOutcome.Drained());
         assertThat(time.elapsed()).isBetween(seconds(175), seconds(250));
     }
 
@@ -80,8 +91,8 @@ class MemberWaitTest {
         api.with("i-1").withoutListener();
 
         String log = InProcess.logOf(() -> {
-            assertThat(until(Goal.DRAINED, "elb/us-east-1/web/multiple/i-1")).isInstanceOf(Outcome.TimedOut.class);
-            assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.TimedOut.class);
+            assertThat(drain("elb/us-east-1/web/multiple/i-1")).isInstanceOf(LeaveOutcome.TimedOut.class);
+            assertThat(drain(TARGET)).isInstanceOf(LeaveOutcome.TimedOut.class);
         });
 
         assertThat(log.lines())
@@ -95,7 +106,7 @@ class MemberWaitTest {
         api.register(ONE);
         time.after(seconds(2), () -> api.deregister(ONE));
 
-        assertThat(until(Goal.DRAINED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(drain(TARGET)).isEqualTo(new LeaveOutcome.Drained());
         assertThat(api.state(ONE)).isEqualTo(Balancer.State.ABSENT);
     }
 
@@ -107,14 +118,10 @@ class MemberWaitTest {
         aws.classic("web").with("i-1").deregistrationDelay(seconds(40)).deregister(ONE);
         time.after(seconds(60), () -> api.deregister(second));
 
-        Outcome outcome = until(
-                Goal.DRAINED,
-                TARGET + ":81",
-                TARGET + ":82",
-                "elb/us-east-1/web/multiple/i-1",
-                "alb/us-east-1/gone/multiple/i-1");
+        LeaveOutcome outcome = drain(
+                TARGET + ":81", TARGET + ":82", "elb/us-east-1/web/multiple/i-1", "alb/us-east-1/gone/multiple/i-1");
 
-        assertThat(outcome).isEqualTo(new Outcome.Observed());
+        assertThat(outcome).as("one load balancer was never found").isInstanceOf(LeaveOutcome.Misconfigured.class);
         assertThat(time.elapsed()).isBetween(seconds(85), seconds(105));
     }
 
@@ -123,12 +130,12 @@ class MemberWaitTest {
         api.with("i-1").deregister(ONE);
         aws.deny(HEALTH);
 
-        assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.Presumed.class);
+        assertThat(drain(TARGET)).isInstanceOf(LeaveOutcome.Presumed.class);
         assertThat(time.elapsed()).isEqualTo(seconds(35));
 
         aws.deny("DescribeTargetGroupAttributes");
-        assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.TimedOut.class);
-        assertThat(until(Goal.IN_SERVICE, TARGET)).isInstanceOf(Outcome.TimedOut.class);
+        assertThat(drain(TARGET)).isInstanceOf(LeaveOutcome.TimedOut.class);
+        assertThat(observer.awaitInService(parse(TARGET), tenMinutes())).isFalse();
     }
 
     @Test
@@ -137,7 +144,7 @@ class MemberWaitTest {
         time.after(seconds(100), () -> aws.fail(HEALTH, "AccessDenied", seconds(30)));
         time.after(seconds(200), () -> api.deregister(ONE));
 
-        assertThat(until(Goal.DRAINED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(drain(TARGET)).isEqualTo(new LeaveOutcome.Drained());
         assertThat(api.state(ONE)).isEqualTo(Balancer.State.ABSENT);
     }
 
@@ -147,7 +154,7 @@ class MemberWaitTest {
         time.after(seconds(200), () -> api.deregister(ONE));
         time.after(seconds(260), () -> aws.deny(HEALTH));
 
-        assertThat(until(Goal.DRAINED, TARGET)).isInstanceOf(Outcome.Presumed.class);
+        assertThat(drain(TARGET)).isInstanceOf(LeaveOutcome.Presumed.class);
         assertThat(time.elapsed()).isBetween(seconds(330), seconds(360));
     }
 
@@ -156,9 +163,9 @@ class MemberWaitTest {
         api.with("i-1").inDisabledZone("i-1");
         time.after(seconds(100), () -> api.passHealthChecks("i-1"));
 
-        assertThat(until(Goal.IN_SERVICE_OR_UNUSED, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(observer.awaitSettled(parse(TARGET), tenMinutes())).isTrue();
         assertThat(time.elapsed()).isLessThan(seconds(100));
-        assertThat(until(Goal.IN_SERVICE, TARGET)).isEqualTo(new Outcome.Observed());
+        assertThat(observer.awaitInService(parse(TARGET), tenMinutes())).isTrue();
         assertThat(time.elapsed()).isGreaterThanOrEqualTo(seconds(100));
     }
 
@@ -167,26 +174,26 @@ class MemberWaitTest {
         String name = "route53/us-east-1/Z1/www.example.com";
         aws.zone("Z1").pendingFor(seconds(200));
         changeIds.put("ADDITION " + name, changeAddress(ChangeAction.UPSERT));
-        assertThat(until(Goal.IN_SERVICE, ADDRESS)).isEqualTo(new Outcome.Observed());
+        assertThat(observer.awaitInService(parse(ADDRESS), tenMinutes())).isTrue();
         assertThat(aws.zone("Z1").served("www.example.com")).isNotEmpty();
 
         changeIds.put("REMOVAL " + name, changeAddress(ChangeAction.DELETE));
-        assertThat(until(Goal.DRAINED, ADDRESS)).isEqualTo(new Outcome.Observed());
+        assertThat(drain(ADDRESS)).isEqualTo(new LeaveOutcome.Drained());
         assertThat(aws.zone("Z1").served("www.example.com")).isEmpty();
 
         changeIds.remove("REMOVAL " + name);
         Duration before = time.elapsed();
-        assertThat(until(Goal.DRAINED, ADDRESS)).isInstanceOf(Outcome.Presumed.class);
+        assertThat(drain(ADDRESS)).isInstanceOf(LeaveOutcome.Presumed.class);
         assertThat(time.elapsed().minus(before)).isGreaterThan(Propagation.USUAL_TIME);
     }
 
     @Test
     void aLongWaitCostsFewCallsAndFewerWhileAwsThrottles() {
         api.with("i-1");
-        until(Goal.DRAINED, TARGET);
+        drain(TARGET);
         int calm = aws.calls(StrictAws.ANY).size();
         aws.throttle(HEALTH, TIMEOUT.multipliedBy(2));
-        until(Goal.DRAINED, TARGET);
+        drain(TARGET);
         int throttled = aws.calls(StrictAws.ANY).size() - calm;
 
         System.out.println("calls in 10 minutes: " + calm + ", and " + throttled + " while throttled");

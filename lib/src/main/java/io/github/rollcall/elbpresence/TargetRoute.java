@@ -1,0 +1,253 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.elbpresence.Failure.Contact;
+import io.github.rollcall.lifecycle.internal.sequence.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.sequence.LeavePolicy;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
+import io.github.rollcall.lifecycle.internal.sequence.Route;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.internal.traffic.HealthSource;
+import io.github.rollcall.loadbalancer.internal.traffic.PollLoop;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule.Premise;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficState;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch.Cause;
+import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch.Fallback;
+import io.github.rollcall.loadbalancer.internal.traffic.WaitResult;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One target during one departure. It makes the calls, and the sequence decides which call is due. Any thread may read it. */
+@NullMarked
+final class TargetRoute implements Route, Activity {
+    /** What happens to a drain whose end the sequence has not seen. */
+    enum Aftercare {
+        NONE,
+        /** The drain is followed while the notice lasts, so that the status page and the metrics show its end. */
+        FOLLOW_DRAIN,
+        /** One call looks for registrations on other ports, and a missing target is reported as an error. */
+        CHECK_PORTS
+    }
+
+    private final Target target;
+    private final OtherPorts otherPorts;
+    private final Aftercare aftercare;
+
+    /** The value is empty until AWS has accepted a deregistration. */
+    private volatile Optional<Deregistration> accepted = Optional.empty();
+
+    private volatile @Nullable Failure failure;
+
+    private record Deregistration(TrafficWatch watch, long firstAt) {}
+
+    TargetRoute(Target target, OtherPorts otherPorts, Aftercare aftercare) {
+        this.target = target;
+        this.otherPorts = otherPorts;
+        this.aftercare = aftercare;
+    }
+
+    /** Does not read the health first: AWS throttles a fleet that stops, and may not show a new registration yet. */
+    @Override
+    public LeaveOutcome withdraw(Period period, Occasion occasion) {
+        Failure before = failure;
+        try {
+            if (!target.deregister(period)) {
+                return new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, "the notice has ended"));
+            }
+        } catch (RollcallException e) {
+            failure = Failure.of(e);
+            return withoutDeregistration(e).orElseThrow(() -> e);
+        }
+        failure = null;
+        TrafficWatch watch = new TrafficWatch(
+                new Health(period, occasion, accepted.isPresent()),
+                Cause.DEREGISTRATION,
+                Fallback.IF_UNREADABLE,
+                log(),
+                period::nanoTime);
+        if (before != null && AwsErrors.isThrottling(before.why())) {
+            watch.noteThrottling();
+        }
+        accepted = Optional.of(
+                new Deregistration(watch, accepted.map(Deregistration::firstAt).orElseGet(period::nanoTime)));
+        return new LeaveOutcome.Withdrawn();
+    }
+
+    /** Returns the outcome of a failed deregistration, or nothing if it must be repeated. */
+    private Optional<LeaveOutcome> withoutDeregistration(RollcallException error) {
+        if (AwsErrors.isNotFound(error)) {
+            TrafficState state = TrafficRule.judge(new TrafficRule.Reading.Missing(), target.premises());
+            return Optional.of(
+                    state == TrafficState.DRAINED ? new LeaveOutcome.Drained() : new LeaveOutcome.Misconfigured(error));
+        }
+        if (error.isTransient() || target.contact() == Contact.MAY_BE_REGISTERED) {
+            return Optional.empty();
+        }
+        if (target.health().state() == MemberHealth.State.ABSENT) {
+            return Optional.of(new LeaveOutcome.NeverRegistered());
+        }
+        return error.exit() == ExitCode.CONFIG ? Optional.of(new LeaveOutcome.Misconfigured(error)) : Optional.empty();
+    }
+
+    @Override
+    public LeaveOutcome observe(Period period, Duration timeout, Occasion occasion) {
+        Deregistration deregistration = accepted.orElseThrow();
+        Predicate<TrafficState> isEnd =
+                state -> state == TrafficState.DRAINED || (state.isRegistered() && occasion.isUnderNotice());
+        WaitResult result = loop(period).until(isEnd, deregistration.watch, timeout);
+        if (result instanceof WaitResult.TimedOut
+                && occasion.isForHook()
+                && target.health().state() == MemberHealth.State.ABSENT) {
+            // The timeout was too short to trust the absence, and the hook leaves time to confirm it.
+            result = loop(period).until(isEnd, deregistration.watch, TrafficRule.VISIBLE_WITHIN);
+        }
+        if (result instanceof WaitResult.Reached reached) {
+            return reached.state() == TrafficState.DRAINED
+                    ? drained(period.since(deregistration.firstAt))
+                    : new LeaveOutcome.RegisteredAgain();
+        }
+        if (result instanceof WaitResult.TimedOut late) {
+            return late.state().isRegistered()
+                    ? new LeaveOutcome.RegisteredAgain()
+                    : new LeaveOutcome.TimedOut(late.reason());
+        }
+        if (result instanceof WaitResult.Presumed presumed) {
+            return new LeaveOutcome.Presumed(presumed.reason());
+        }
+        return result instanceof WaitResult.Failed failed
+                ? new LeaveOutcome.Unknown(failed.cause())
+                : new LeaveOutcome.Withdrawn();
+    }
+
+    private LeaveOutcome drained(Duration after) {
+        if (!otherPorts.warnIfRegistered(target)) {
+            log().info("drained", "member", target.member(), "after", after);
+            target.addToHistory("drained", "done");
+        }
+        return new LeaveOutcome.Drained();
+    }
+
+    @Override
+    public void ended(LeaveOutcome outcome, Period period, Occasion occasion) {
+        Failure last = failure;
+        if (outcome instanceof LeaveOutcome.Unknown unknown) {
+            log().error("deregistration failed; the instance may still be registered: "
+                    + unknown.cause().getMessage());
+            target.addToHistory("deregister", String.valueOf(unknown.cause().getMessage()));
+        } else if (outcome instanceof LeaveOutcome.RegisteredAgain) {
+            log().warn("not drained, because another client has registered the instance; it stays registered");
+        } else if (last != null) {
+            if (outcome instanceof LeaveOutcome.Misconfigured
+                    && (aftercare == Aftercare.CHECK_PORTS || occasion.isForHook())) {
+                log().trace(last.why());
+                log().error(last.message());
+            } else {
+                log().info("nothing to deregister: " + last.message());
+            }
+        } else if (!(outcome instanceof LeaveOutcome.Drained)) {
+            lookAfter(period.orUntil(occasion::isStopping));
+        }
+    }
+
+    private void lookAfter(Period untilStop) {
+        if (aftercare == Aftercare.CHECK_PORTS) {
+            otherPorts.check(target);
+        } else if (aftercare == Aftercare.FOLLOW_DRAIN && !untilStop.isOver()) {
+            HealthSource source = () -> Optional.of(List.of(target.refreshHealth()));
+            TrafficWatch watch =
+                    new TrafficWatch(source, Cause.DEREGISTRATION, Fallback.FAIL, log(), untilStop::nanoTime);
+            untilStop.timeline().start(target.label(), () -> loop(untilStop)
+                    .until(state -> state == TrafficState.DRAINED, watch, LeavePolicy.LONGEST_DRAIN));
+        }
+    }
+
+    private static PollLoop loop(Period period) {
+        return new PollLoop(period::nanoTime, period.timeline()::random, period::sleep);
+    }
+
+    @Override
+    public boolean hadTraffic() {
+        return accepted.isPresent();
+    }
+
+    @Override
+    public Log log() {
+        return target.log();
+    }
+
+    @Override
+    public Target target() {
+        return target;
+    }
+
+    @Override
+    public @Nullable Failure failure() {
+        return failure;
+    }
+
+    /** Reads the health after one deregistration. */
+    private final class Health implements HealthSource {
+        private final Period period;
+        private final Occasion occasion;
+        private final boolean isRepeated;
+        private final long deregisteredAt;
+
+        Health(Period period, Occasion occasion, boolean isRepeated) {
+            this.period = period;
+            this.occasion = occasion;
+            this.isRepeated = isRepeated;
+            this.deregisteredAt = period.nanoTime();
+        }
+
+        @Override
+        public Optional<List<MemberHealth>> read() {
+            try {
+                return Optional.of(List.of(otherPorts.refreshHealth(target)));
+            } catch (RollcallException e) {
+                // The lookup that follows a deletion can fail for another reason, such as throttling.
+                if (target.exists()) {
+                    throw e;
+                }
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public Optional<Duration> readDrainTime() {
+            return target.refreshDrainTime();
+        }
+
+        @Override
+        public Optional<Duration> knownDrainTime() {
+            return target.knownDrainTime();
+        }
+
+        @Override
+        public Set<Premise> premises() {
+            Set<Premise> premises = new HashSet<>(target.premises());
+            if (isRepeated || !occasion.isUnderNotice()) {
+                premises.add(Premise.LAST_DEREGISTRATION);
+            }
+            // Another process may have registered the instance a moment ago, which this process has not seen.
+            MemberHealth last = target.health();
+            boolean wasSeen = last.isRegistered() || last.state() == MemberHealth.State.DRAINING;
+            if (occasion.isForHook()
+                    && !wasSeen
+                    && period.since(deregisteredAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0) {
+                premises.add(Premise.RECENT_REGISTRATION);
+            }
+            return premises;
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.polling.Polling;
+import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.lifecycle.internal.sequence.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.sequence.Period;
+import io.github.rollcall.lifecycle.internal.sequence.Route;
+import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
+import io.github.rollcall.loadbalancer.LoadBalancer;
+import io.github.rollcall.loadbalancer.MembershipSearch;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
+import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.retry.Retry;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** The targets of one run, which are named on the command line or found by a search. One thread at a time may use it. */
+@NullMarked
+final class TargetSet {
+    private final Log log = Log.of("elb-presence");
+    private final AwsClients aws;
+    private final Supplier<InstanceIdentity> identity;
+    private final Timeline timeline;
+    private final ChangeHistory changes = new ChangeHistory();
+    private final OtherPorts otherPorts = new OtherPorts();
+    private final Map<String, Target> byLabel = new LinkedHashMap<>();
+    private Optional<MembershipSearch> search = Optional.empty();
+
+    TargetSet(AwsClients aws, Supplier<InstanceIdentity> identity, Timeline timeline) {
+        this.aws = aws;
+        this.identity = identity;
+        this.timeline = timeline;
+    }
+
+    void add(List<String> names, List<TargetGroupClient.Ref> groups) {
+        names.forEach(name -> add("elb/" + name, () -> ClassicLoadBalancer.named(aws, name)));
+        for (TargetGroupClient.Ref group : groups) {
+            String label = "tg/" + group + (group.region() == null ? "" : "@" + group.region());
+            otherPorts.add(add(label, () -> TargetGroupClient.find(aws, group)), group);
+        }
+    }
+
+    private Target add(String label, Supplier<LoadBalancer> finder) {
+        return byLabel.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
+    }
+
+    void addEverywhere(Supplier<Optional<String>> vpc) {
+        search = Optional.of(new MembershipSearch(aws, identity, vpc));
+    }
+
+    List<Target> all() {
+        return List.copyOf(byLabel.values());
+    }
+
+    OtherPorts otherPorts() {
+        return otherPorts;
+    }
+
+    ChangeHistory changes() {
+        return changes;
+    }
+
+    /** Runs an action for each target on its own thread, and returns the highest exit code. */
+    int forEach(ToIntFunction<Target> action) {
+        TargetTasks tasks = new TargetTasks(timeline);
+        byLabel.values().forEach(target -> tasks.start(target, () -> action.applyAsInt(target)));
+        return tasks.worstExitCode();
+    }
+
+    /** Passes on a route for each named target, and one for the search, which passes on a route for each target that it finds. */
+    void routes(Consumer<Route> found) {
+        Consumer<Target> leave =
+                target -> found.accept(new TargetRoute(target, otherPorts, TargetRoute.Aftercare.CHECK_PORTS));
+        all().forEach(leave);
+        search.ifPresent(everywhere -> found.accept(new SearchRoute(everywhere, leave)));
+    }
+
+    /** What a search does if groups of type {@code ip} may have the instance, and its address is unknown. */
+    enum WithoutAddress {
+        WARN,
+        FAIL
+    }
+
+    /** Adds the targets that the search finds, and returns its exit code. A transient failure is retried for the given time. */
+    int search(WithoutAddress withoutAddress, Duration patience) {
+        if (search.isEmpty()) {
+            return ExitCode.OK;
+        }
+        Polling polling = Polling.ofChanges(timeline::random);
+        try {
+            Retry.withDelays(failures -> polling.nextPause())
+                    .within(patience)
+                    .clock(timeline::nanoTime, Period.endless(timeline)::sleep)
+                    .logging(new OutageLog(log))
+                    .get(() -> polling.call(() -> resume(search.get(), withoutAddress, target -> {})));
+            return ExitCode.OK;
+        } catch (RollcallException e) {
+            logIncomplete(e);
+            return e.isTransient() ? ExitCode.TEMPORARY : e.exit();
+        }
+    }
+
+    private LeaveOutcome resume(MembershipSearch everywhere, WithoutAddress withoutAddress, Consumer<Target> found) {
+        everywhere.resume((label, loadBalancer) -> {
+            if (!byLabel.containsKey(label)) {
+                Target target = add(label, () -> loadBalancer);
+                target.noteFound();
+                found.accept(target);
+            }
+        });
+        InstanceIdentity instance = identity.get();
+        if (withoutAddress == WithoutAddress.FAIL) {
+            everywhere.checkAddressIsNotNeeded();
+        } else if (instance.privateIp() == null && instance.ipv6() == null) {
+            log.warn("target groups of type ip were not searched because the instance's address is unknown;"
+                    + " add --private-ip");
+        }
+        if (byLabel.isEmpty()) {
+            log.info("the instance is in no load balancer or target group of this region");
+        }
+        return new LeaveOutcome.NeverRegistered();
+    }
+
+    private void logIncomplete(RollcallException cause) {
+        log.error("the search is incomplete; the instance may still be registered: " + cause.getMessage());
+    }
+
+    /** Stands for every target that the search has not found yet. */
+    private final class SearchRoute implements Route {
+        private final MembershipSearch everywhere;
+        private final Consumer<Target> found;
+
+        SearchRoute(MembershipSearch everywhere, Consumer<Target> found) {
+            this.everywhere = everywhere;
+            this.found = found;
+        }
+
+        @Override
+        public LeaveOutcome withdraw(Period period, Occasion occasion) {
+            try {
+                return resume(everywhere, WithoutAddress.FAIL, found);
+            } catch (RollcallException e) {
+                if (e.isTransient()) {
+                    throw e;
+                }
+                return new LeaveOutcome.Misconfigured(e);
+            }
+        }
+
+        @Override
+        public void ended(LeaveOutcome outcome, Period period, Occasion occasion) {
+            if (outcome instanceof LeaveOutcome.Unknown unknown) {
+                logIncomplete(unknown.cause());
+            } else if (outcome instanceof LeaveOutcome.Misconfigured wrong) {
+                logIncomplete(wrong.cause());
+            }
+        }
+
+        @Override
+        public Log log() {
+            return log;
+        }
+    }
+}
