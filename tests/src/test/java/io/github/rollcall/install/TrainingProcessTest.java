@@ -59,6 +59,21 @@ public class TrainingProcessTest {
     }
 
     @Test
+    void withoutACertificateTheTrainingUsesPlainHttp(@TempDir Path folder) throws Exception {
+        JavaCommand command = ToolSource.of(ToolRunner.built().toString()).build("clustercron");
+        // A folder in place of the key store makes the creation of the certificate fail.
+        Files.createDirectories(folder.resolve("keys.jks/obstacle"));
+
+        try (InProcess.Recording recording = new InProcess.Recording()) {
+            Log.configure(Log.Format.text, Level.FINE);
+            new TrainingProcess(command, folder)
+                    .run(command, TrainingPlan.of("clustercron").seldom());
+
+            assertThat(recording.err()).contains("cannot create a certificate", "claimed the slot", "LAST RUN");
+        }
+    }
+
+    @Test
     @Tag("each-jdk")
     void anArchiveStaysWhereTheLayerAboveItFails(@TempDir Path folder) throws Exception {
         assumeTrue(ClassArchive.AHEAD_OF_TIME, "before JDK 25 there is no layer");
