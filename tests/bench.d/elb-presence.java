@@ -89,7 +89,10 @@ class ElbPresenceBench {
             System.out.printf("%n--register-only, %d runs in turn%n%s", runs, registrations(aws, moto, id, runs));
             System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(aws, moto, id, runs));
         }
-        System.out.printf("%n1,000 instances leave at once (simulated time), %d seeds%n%s", runs, fleet(runs));
+        int seeds = Integer.parseInt(System.getenv().getOrDefault("ROLLCALL_BENCH_SEEDS", String.valueOf(runs)));
+        if (seeds > 0) {
+            System.out.printf("%n1,000 instances leave at once (simulated time), %d seeds%n%s", seeds, fleet(seeds));
+        }
         System.out.printf(
                 "%ndownloads: elb-presence %.1f MiB; awscli and botocore %s MiB unpacked%n",
                 jars().map(ElbPresenceBench::size).mapToLong(Long::longValue).sum() / 1024.0 / 1024.0,
