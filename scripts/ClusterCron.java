@@ -63,7 +63,11 @@ import software.amazon.awssdk.services.s3.S3Client;
             "77, 78:access denied; no such load balancer, group or bucket, or invalid configuration",
             "143, 130, 129:a signal arrived before COMMAND started; see --stop-exit-code"
         },
-        footer = "  55 23 * * *  root  clustercron -v -s elb web /usr/local/bin/backup")
+        footer = {
+            "  clustercron --job backup --slot 1d --store s3://jobs/cron asg self ./backup",
+            "  clustercron --check elb web ./backup",
+            "  clustercron jobs --store s3://jobs/cron"
+        })
 class ClusterCron extends Tool {
     @Mixin
     private CronOptions job;

@@ -45,7 +45,10 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
                     + " SIGINT, when COMMAND exits, and while a notice selected with --leave-on applies.",
             ""
         },
-        footer = "  elb-presence --target-group api --drain-timeout 60s --leave-on spot,scale-in",
+        footer = {
+            "  elb-presence --target-group api --check",
+            "  elb-presence --target-group api --drain-timeout 60s --leave-on spot,scale-in"
+        },
         exitCodeList = {
             "0:success, or a clean stop after a signal",
             "64:unknown option or malformed value",
@@ -67,7 +70,7 @@ class ElbPresence extends Tool {
             names = "--target-group",
             paramLabel = "NAME|ARN[:PORT]",
             split = ",",
-            description = "A target group; may be repeated (default: TARGET_GROUP).")
+            description = "A target group of an ALB or NLB; may be repeated (default: TARGET_GROUP).")
     private List<String> groups = new ArrayList<>();
 
     @ArgGroup

@@ -67,6 +67,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
             "78:operator action is required, such as choosing --restore"
         },
         footer = {
+            "  etcd-aws-cluster --backup-url s3://backups/etcd --check",
             "  etcd-aws-cluster --output /run/etcd/cluster --backup-url s3://backups/etcd --restore latest",
             "  etcd-aws-cluster --watch --backup-url s3://backups/etcd"
         })

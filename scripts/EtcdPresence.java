@@ -52,6 +52,7 @@ import picocli.CommandLine.Option;
             "78:invalid configuration, such as an unreadable certificate or an unknown host address; with --check, also a bad label"
         },
         footer = {
+            "  etcd-presence --all --check",
             "  etcd-presence --all --announce --dns svc.example.com",
             "  docker run -d -p 80 --label rollcall.announce=alb/us-east-1/api/multiple IMAGE"
         })

@@ -32,7 +32,8 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
         description = {
             "%nThe key /lbManager/TYPE/REGION/NAME/CLASS/MEMBER registers MEMBER with a load balancer. Deleting the"
                     + " key deregisters it.",
-            "The default command is run. 'lbmanager COMMAND --help' shows the options of a command."
+            "The default command is run. 'lbmanager COMMAND --help' shows the options of a command. With --check, run and"
+                    + " announce only test their set-up and permissions."
         },
         subcommands = {
             LbManager.Run.class,
@@ -53,7 +54,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             "77:access was denied by AWS or etcd",
             "78:a load balancer is missing or full, or the configuration is invalid"
         },
-        footer = "  lbmanager --ha --policy owned")
+        footer = {"  lbmanager --ha --policy owned --check", "  lbmanager --ha --policy owned", "  lbmanager plan"})
 class LbManager extends Tool {
     public static void main(String... args) {
         AwsClients.prepare(ElasticLoadBalancingClient::builder);

@@ -60,6 +60,7 @@ public final class CronOptions extends OptionGroup {
 
     @Option(
             names = "--timeout",
+            order = 7,
             paramLabel = "DURATION",
             description = "Stop the command after this time, retries included: TERM, and KILL 10s later"
                     + " (default: no limit).")
@@ -109,6 +110,7 @@ public final class CronOptions extends OptionGroup {
 
     @Option(
             names = "--job",
+            order = 1,
             paramLabel = "NAME",
             description = "The job's name in the store, for its slots, lock, history and pause"
                     + " (default with --slot: derived from the command line).")
@@ -117,6 +119,7 @@ public final class CronOptions extends OptionGroup {
 
     @Option(
             names = "--slot",
+            order = 2,
             paramLabel = "DURATION",
             converter = SlotConverter.class,
             description = "Run at most once in each period of this length, across all nodes. 1mo is a calendar month.")
@@ -132,6 +135,7 @@ public final class CronOptions extends OptionGroup {
 
     @Option(
             names = "--grace",
+            order = 4,
             paramLabel = "DURATION",
             description = "With --slot: let another healthy node take a slot that is still free after this time.")
     @Nullable
@@ -153,13 +157,17 @@ public final class CronOptions extends OptionGroup {
 
     @Option(
             names = "--ping",
+            order = 5,
             paramLabel = "URL",
             description = "Report the start and the exit code to this healthchecks.io-style URL (default: "
                     + PING_VARIABLE + ").")
     @Nullable
     String ping;
 
-    @Option(names = "--keep-output", description = "Add the last 10 KB of the output to the history and the ping.")
+    @Option(
+            names = "--keep-output",
+            order = 6,
+            description = "Add the last 10 KB of the output to the history and the ping.")
     boolean keepOutput;
 
     @Option(

@@ -17,6 +17,7 @@ public sealed class StoreOptions extends OptionGroup {
 
     @Option(
             names = "--store",
+            order = 3,
             paramLabel = "URL",
             description = "Keep slots, history and pauses in s3://BUCKET/PREFIX, or in etcd (default: " + VARIABLE
                     + ", else etcd).")

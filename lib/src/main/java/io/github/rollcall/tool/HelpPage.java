@@ -6,12 +6,17 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** What {@code --help} prints: the tool's own options, then each {@code @Mixin} with its heading and footer. */
+/**
+ * Lays out {@code --help}: the usage, the examples, the description, the tool's own options, and then each
+ * {@code @Mixin} with its heading and footer. Own options that have an {@code order} are the common ones and come first.
+ */
+@NullMarked
 final class HelpPage extends Help {
     HelpPage(CommandSpec command, ColorScheme colors) {
         super(command, colors);
@@ -28,39 +33,58 @@ final class HelpPage extends Help {
                 groups.append(group(mixin));
             }
         });
+        own.sort(Comparator.comparingInt(HelpPage::rank));
         return list(own) + groups;
     }
 
-    /** The next heading starts with a blank line, so the description does not need to end with one. */
+    /** Puts the common options first, and --help and --version last. */
+    private static int rank(OptionSpec option) {
+        if (option.usageHelp() || option.versionHelp()) {
+            return Integer.MAX_VALUE;
+        }
+        boolean isCommon = option.order() >= 0 && !(option.userObject() instanceof Method);
+        return isCommon ? option.order() : Integer.MAX_VALUE - 1;
+    }
+
+    @Override
+    public String synopsis(int headingLength) {
+        if (!hasExamples()) {
+            return super.synopsis(headingLength);
+        }
+        UsageMessageSpec usage = commandSpec().usageMessage();
+        return super.synopsis(headingLength)
+                + super.footerHeading()
+                + Arrays.stream(usage.footer())
+                        .flatMap(line -> String.format(line, new Object[0]).lines())
+                        .map(line -> HelpExample.wrap(line, usage.width()))
+                        .collect(Collectors.joining());
+    }
+
+    /** Puts one blank line before the description. The next heading starts with a blank line of its own. */
     @Override
     public String description(Object... parameters) {
-        String text = super.description(parameters);
-        return text.isBlank() ? "" : text.stripTrailing() + System.lineSeparator();
+        String text = super.description(parameters).stripTrailing().replaceFirst("^\\R+", "");
+        return text.isEmpty() ? "" : System.lineSeparator() + text + System.lineSeparator();
     }
 
     @Override
     public String footerHeading(Object... parameters) {
-        return hasExample() ? super.footerHeading(parameters) : "";
+        return hasOwnFooter() && !hasExamples() ? super.footerHeading(parameters) : "";
     }
 
     @Override
     public String footer(Object... parameters) {
-        if (!hasExample()) {
-            return "";
-        }
-        UsageMessageSpec usage = commandSpec().usageMessage();
-        if (!Arrays.stream(usage.footer()).allMatch(line -> line.startsWith(" "))) {
-            // A footer that is not indented is prose, which picocli can wrap at any word.
-            return super.footer(parameters);
-        }
-        return Arrays.stream(usage.footer())
-                .flatMap(line -> String.format(line, parameters).lines())
-                .map(line -> HelpExample.wrap(line, usage.width()))
-                .collect(Collectors.joining());
+        return hasOwnFooter() && !hasExamples() ? super.footer(parameters) : "";
+    }
+
+    /** An indented footer consists of examples. Any other footer is prose, and stays at the end. */
+    private boolean hasExamples() {
+        return hasOwnFooter()
+                && Arrays.stream(commandSpec().usageMessage().footer()).allMatch(line -> line.startsWith(" "));
     }
 
     /** picocli gives a command without a footer the footer of one of its mixins, which is a list of variables. */
-    private boolean hasExample() {
+    private boolean hasOwnFooter() {
         String[] footer = commandSpec().usageMessage().footer();
         return footer.length > 0
                 && commandSpec().mixins().values().stream()
@@ -70,7 +94,7 @@ final class HelpPage extends Help {
     }
 
     private String group(CommandSpec mixin) {
-        // As the command has them: it may give a group's option another default.
+        // The options are taken from the command, which may give them other defaults.
         List<OptionSpec> options = mixin.options().stream()
                 .map(option -> commandSpec().findOption(option.longestName()))
                 .toList();

@@ -4,14 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Describes a mistake on the command line. The value of an unknown option may be a secret, and there is no way to tell
@@ -25,7 +23,10 @@ final class UsageErrors {
 
     private static final Pattern ANY_NAME = Pattern.compile("-[A-Za-z0-9_-]{0,40}");
     private static final Pattern LOWER_CASE_NAME = Pattern.compile("-[a-z_-]{0,40}");
-    private static final int MOST_TYPOS = 2;
+
+    /** Matches the load balancers that have target groups. Their names resemble --elb, which means a classic one. */
+    private static final Pattern TARGET_GROUP =
+            Pattern.compile("--((alb|nlb|gw?lb|elbv2|tg)s?([-_]?(name|arn))?|target[-_]?group.*)");
 
     private UsageErrors() {}
 
@@ -35,11 +36,11 @@ final class UsageErrors {
         Arguments arguments = Arguments.ofCommand(command);
         return arguments
                 .firstUnknownOption(args)
-                .map(word -> unknownOption(word, arguments.visibleNames()))
-                .orElseGet(() -> other(error, command, args));
+                .map(word -> unknownOption(word, arguments.visibleNames(), command))
+                .orElseGet(() -> withoutValues(new ParserMessages(command, args).describe(error), args));
     }
 
-    private static String unknownOption(String word, List<String> known) {
+    private static String unknownOption(String word, List<String> known, CommandSpec command) {
         Matcher key = KEY_OPTION.matcher(word);
         if (key.lookingAt()) {
             return "'" + key.group() + "' is not supported, because every user of a host can read a command line;"
@@ -51,7 +52,7 @@ final class UsageErrors {
                     + " line; set ETCDCTL_PASSWORD";
         }
         String typed = prefix(ANY_NAME, word);
-        Optional<String> similar = similar(typed, known);
+        Optional<String> similar = suggestion(typed, known, command);
         String shown = similar.isPresent() ? typed : safeName(word);
         String omission = shown.equals(Arguments.name(word)) ? "" : "...";
         return "Unknown option: '" + shown + omission + "'"
@@ -70,12 +71,22 @@ final class UsageErrors {
         return matcher.lookingAt() ? matcher.group() : "-";
     }
 
-    /** Finds the long option that differs by a typing error, or whose name starts with what was typed. */
-    private static Optional<String> similar(String typed, List<String> known) {
+    /** Returns what was probably meant. The meaning of a name counts more than its spelling. */
+    private static Optional<String> suggestion(String typed, List<String> known, CommandSpec command) {
         String name = "--" + typed.replaceFirst("^-+", "").toLowerCase(Locale.ROOT);
+        if (TARGET_GROUP.matcher(name).matches() && known.contains("--target-group")) {
+            return Optional.of("--target-group");
+        }
+        return plainWord(name, command).map(word -> word + ", without hyphens").or(() -> similar(name, known));
+    }
+
+    /** Finds the long option that differs by a typing error, or whose name starts with what was typed. */
+    private static Optional<String> similar(String name, List<String> known) {
+        // Two changes would turn a name of three letters into an unrelated one.
+        int mostTypos = name.length() <= "--abc".length() ? 1 : 2;
         return known.stream()
                 .filter(option -> option.startsWith("--") && name.length() >= 5)
-                .filter(option -> option.startsWith(name) || distance(name, option) <= MOST_TYPOS)
+                .filter(option -> option.startsWith(name) || distance(name, option) <= mostTypos)
                 .min(Comparator.comparingInt(option -> distance(name, option)));
     }
 
@@ -97,28 +108,23 @@ final class UsageErrors {
         return row[b.length()];
     }
 
-    private static String other(ParameterException error, CommandSpec command, String... args) {
-        // The setter of an option may have rejected its value.
-        String message = String.valueOf(
-                error.getCause() instanceof RollcallException rejection ? rejection.getMessage() : error.getMessage());
+    /** Finds a subcommand or a fixed word of a positional parameter, such as {@code alb}, that was typed as an option. */
+    private static Optional<String> plainWord(String name, CommandSpec command) {
+        Stream<String> choices = command.positionalParameters().stream()
+                .flatMap(parameter -> Stream.of(parameter.paramLabel().split("\\|", -1)));
+        return Stream.concat(command.root().subcommands().keySet().stream(), choices)
+                .filter(word -> name.equals("--" + word))
+                .findFirst();
+    }
+
+    /** Hides the values of options that a message quotes, because they may be secrets. */
+    private static String withoutValues(String message, String... args) {
+        String safe = message;
         for (String word : args) {
-            // If a value is missing, the message quotes the next option, whose own value may be a secret.
             if (word.startsWith("-") && word.contains("=")) {
-                message = message.replace("'" + word + "'", "'" + Arguments.name(word) + "=...'");
+                safe = safe.replace("'" + word + "'", "'" + Arguments.name(word) + "=...'");
             }
         }
-        // picocli gives the longest name of an option, which may not be the one that was typed.
-        for (OptionSpec option : command.options()) {
-            message =
-                    message.replace("'" + option.longestName() + "'", "'" + String.join("', '", option.names()) + "'");
-        }
-        if (error instanceof UnmatchedArgumentException unmatched) {
-            // A mistyped subcommand is parsed as an argument of the default subcommand.
-            Set<String> commands = command.root().subcommands().keySet();
-            message += commands.isEmpty() ? "" : ": expected one of " + String.join(", ", commands);
-            List<String> close = unmatched.getSuggestions();
-            message += close.isEmpty() ? "" : "; did you mean " + String.join(" or ", close) + "?";
-        }
-        return message;
+        return safe;
     }
 }

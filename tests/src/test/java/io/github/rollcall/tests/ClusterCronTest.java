@@ -313,9 +313,9 @@ class ClusterCronTest extends ClusterCronScene {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                " | Missing required parameter",
-                "elb | Missing required parameter: 'NAME'",
-                "glb web | expected one of [elb, alb, nlb, asg]",
+                " | missing ",
+                "elb | missing NAME",
+                "glb web | expected one of elb, alb, nlb, asg",
                 "--on-error panic elb web | --on-error",
                 "--slot 1s --job j elb web | --slot is 1s: expected at least 2s",
                 "--slot 1m elb web | --slot requires --job",

@@ -25,7 +25,7 @@ class CommandLineTest {
             elb-presence --target-group a/b                     | 'a/b' is not a target group
             elb-presence --elb a --drain-timeout 5y             | '5y' is not a duration: expected a number with ms, s, m, h or d
             elb-presence --elb a --drain-timeout -5s            | '-5s' is not a duration
-            elb-presence --elb a --aws-retries many             | --aws-retries
+            elb-presence --elb a --aws-retries many             | --aws-retries is 'many': expected a whole number
             elb-presence --elb a --aws-retries -1               | --aws-retries is -1: expected 0 to 100
             elb-presence --elb a --aws-retries 2147483647       | expected 0 to 100
             elb-presence --elb a --                             | there is no command after --
@@ -34,9 +34,19 @@ class CommandLineTest {
             elb-presence --elb a --endpoint-url nonsense        | --endpoint-url is 'nonsense': expected an http or https URL
             elb-presence --elb a --http 9102                    | --http is '9102': expected HOST:PORT
             elb-presence --elb a --http localhost:99999         | --http is 'localhost:99999': expected HOST:PORT
-            elb-presence --elb a --log-format yaml              | --log-format
-            elb-presence --elb a --region                       | --region
-            elb-presence --elb a --status --register-only       | --register-only, --status
+            elb-presence --elb a --log-format yaml              | --log-format is 'yaml': expected one of text, json
+            elb-presence --elb a --region                       | --region needs a value
+            elb-presence --region --elb a                       | --region needs a value
+            elb-presence --elb a --region x --region y          | --region can be given only once
+            elb-presence --elb a --status --status              | --status can be given only once
+            elb-presence --elb a --dry-run=maybe                | --dry-run is 'maybe': expected no value
+            elb-presence --elb a --aws-retries 99999999999      | out of range
+            etcd-presence web                                   | unexpected argument 'web'
+            etcd-aws-cluster --leave --verify-backup latest     | --leave and --verify-backup cannot be used together
+            clustercron                                         | missing elb
+            clustercron glb web                                 | 'glb': expected one of elb, alb, nlb, asg
+            lbmanager --aws-rate fast                           | --aws-rate is 'fast': expected a number
+            elb-presence --elb a --status --register-only       | --register-only and --status cannot be used together
             elb-presence --elb a web                            | 'web' is not an option; a command to run goes after --
             elb-presence --elb a --status -- true               | run no command
             etcd-presence                                       | --container NAME
@@ -61,12 +71,12 @@ class CommandLineTest {
             etcd-aws-cluster --instance-id i-1 --peer-timeout 0 | --peer-timeout is out of range: expected up to 5s
             lbmanager sing                                      | expected one of
             lbmanager --endpoints http://a:2379 pln             | expected one of run, plan
-            lbmanager -- plan                                   | Unmatched argument at index 2: 'plan'
-            lbmanager --dry-run plan web                        | Unmatched argument at index 2: 'web'
-            lbmanager --dry-run status web                      | Unmatched argument at index 2: 'web'
+            lbmanager -- plan                                   | unexpected argument 'plan'
+            lbmanager --dry-run plan web                        | unexpected argument 'web'
+            lbmanager --dry-run status web                      | unexpected argument 'web'
             lbmanager --polcy sync                              | '--polcy'; did you mean --policy
-            lbmanager plan web                                  | Unmatched argument at index 1: 'web'
-            lbmanager announce                                  | Missing required parameter: 'KEY'
+            lbmanager plan web                                  | unexpected argument 'web'
+            lbmanager announce                                  | missing KEY
             lbmanager announce elb/us-east-1/web                | KEY is 'elb/us-east-1/web': expected elb/REGION/NAME/CLASS
             lbmanager announce elb/us-east-1/web/both/i-1       | 'both' is not a class: expected single or multiple
             lbmanager --policy mirror                           | --policy: expected sync, upsert-only or owned
@@ -93,6 +103,7 @@ class CommandLineTest {
         assertThat(run.err())
                 .startsWith(words[0] + ": error: ")
                 .contains(named)
+                .doesNotContain("Unmatched", "index", "Error:", "parameter", "Invalid value")
                 .containsPattern("; try '" + words[0] + "( [a-z]+)? --help'\n$")
                 .hasLineCount(1);
         assertThat(run.out()).isEmpty();

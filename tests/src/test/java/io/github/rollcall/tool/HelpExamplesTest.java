@@ -72,6 +72,7 @@ class HelpExamplesTest {
                 .substring(start + "\nExample:\n".length())
                 .replace("\\\n", "")
                 .lines()
+                .takeWhile(line -> line.startsWith("  ") && !line.matches(" {6}\\S.*"))
                 .map(line -> line.strip().replaceFirst(PREFIX, ""))
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();

@@ -18,13 +18,14 @@ class HelpTest {
     @ValueSource(
             strings = {"ElbPresence", "LbManager", "ClusterCron", "EtcdAwsCluster", "EtcdPresence", "Install", "Publish"
             })
-    void helpFitsTheTerminalAndEndsWithAnExample(String script) {
+    void helpFitsTheTerminalAndHasAnExampleUnderTheUsage(String script) {
         InProcess.Run help = InProcess.script(script).args("--help").run();
 
         assertThat(help.exit()).isZero();
         assertThat(help.out().lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
         assertThat(help.out())
-                .contains("\nOptions:\n", "\nLog:\n", "\nExit codes:\n", "\nExample:\n")
+                .contains("\nOptions:\n", "\nLog:\n", "\nExit codes:\n")
+                .containsPattern("\nUsage: .*\n( .*\n)*\nExample:\n")
                 .doesNotContain("%%", "\n\n\n");
     }
 
@@ -42,7 +43,39 @@ class HelpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ElbPresence, --drain-timout=5s, --drain-timeout", "LbManager, pln, plan"})
+    @CsvSource({
+        "ClusterCron, --job --slot --store --check",
+        "LbManager, --check",
+        "ElbPresence, --target-group --check",
+        "EtcdPresence, --all --check",
+        "EtcdAwsCluster, --output --check"
+    })
+    void theFirstScreenShowsTheCommonOptions(String script, String options) {
+        String help = InProcess.script(script).args("--help").run().out();
+
+        assertThat(String.join("\n", help.lines().limit(24).toList())).contains(options.split(" "));
+    }
+
+    @Test
+    void theCommonOptionsAreListedFirst() {
+        String help = InProcess.script("ClusterCron").args("--help").run().out();
+
+        assertThat(help.substring(help.indexOf("\nOptions:")))
+                .containsSubsequence("  --job=", "  --slot=", "  --store=", "--output ", "--help ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ElbPresence, --drain-timout=5s, --drain-timeout",
+        "ElbPresence, --alb, --target-group",
+        "ElbPresence, --NLB=front, --target-group",
+        "ElbPresence, --tg, --target-group",
+        "ElbPresence, --target-group-arn, --target-group",
+        "ElbPresence, --clb, --elb",
+        "ClusterCron, --alb, 'alb, without hyphens'",
+        "LbManager, --plan, 'plan, without hyphens'",
+        "LbManager, pln, plan"
+    })
     void whatIsMistypedIsSuggested(String script, String typed, String meant) {
         InProcess.Run run = InProcess.script(script).args(typed).run();
 
@@ -113,7 +146,7 @@ class HelpTest {
 
     @Test
     void aSubcommandShowsItsOwnExampleOrNone() {
-        assertThat(mine("with", "--help")).endsWith("\nExample:\n  mine with --region eu-west-1\n");
+        assertThat(mine("with", "--help")).containsOnlyOnce("\nExample:\n  mine with --region eu-west-1\n");
         assertThat(mine("without", "--help")).doesNotContain("Example:").containsOnlyOnce("Variables:");
     }
 
@@ -129,6 +162,6 @@ class HelpTest {
         InProcess.Run run = InProcess.script("ElbPresence").args("--elb").run();
 
         assertThat(run.exit()).isEqualTo(64);
-        assertThat(run.err()).contains("'--elb'");
+        assertThat(run.err()).contains("--elb needs a value");
     }
 }

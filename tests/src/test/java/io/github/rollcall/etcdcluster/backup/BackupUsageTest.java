@@ -34,7 +34,7 @@ class BackupUsageTest {
                 "--json | --json requires --list-backups",
                 "--termination-hook leave | --termination-hook requires --watch",
                 "--backup --backup-every 5m | --backup-every requires --watch",
-                "--backup --watch | mutually exclusive"
+                "--backup --watch | cannot be used together"
             })
     void badOptionsAreUsageErrors(String arguments, String message) {
         Run run = InProcess.script("EtcdAwsCluster").args(arguments.split(" ")).run();
