@@ -77,6 +77,12 @@ class Demo extends Tool {
         page.text(
                 "This demo runs the five tools on a fleet of three simulated instances. moto simulates AWS; etcd and"
                         + " Docker are real. Everything listens on loopback and is removed at the end. No request goes to AWS.");
+        page.table(new TextTable("PART", "WHAT IT SHOWS")
+                .row("clustercron", "One node runs a cron job, and S3 records the result.")
+                .row("elb-presence", "A node leaves its load balancers on a Spot notice.")
+                .row("etcd-aws-cluster", "The group forms an etcd cluster and survives a total loss.")
+                .row("etcd-presence", "The ports of running containers are in etcd.")
+                .row("lbmanager", "Load balancers follow keys in etcd."));
         Lab.Started started = lab.start();
         Fleet fleet = started.fleet();
         ClusterParts cluster = new ClusterParts(page, commands, fleet, lab.jbang());
@@ -84,21 +90,17 @@ class Demo extends Tool {
         RegistryParts registry = new RegistryParts(page, commands, fleet, lab.jbang());
 
         part("The fleet", Optional.empty(), () -> showFleet(fleet, cluster));
+        part("clustercron: one node runs the job", Optional.empty(), web::cron);
+        part("elb-presence: a node is in its load balancers while it runs", Optional.empty(), () -> {
+            web.presence();
+            web.spotNotice();
+        });
         Optional<String> noEtcd = part("etcd-aws-cluster: the group becomes an etcd cluster", started.noEtcd(), () -> {
                     cluster.createAndReplace();
                     cluster.loseAndRestore();
                     cluster.showEndpoints();
                 })
                 .map(reason -> "there is no etcd cluster");
-        Optional<String> noMembers = part(
-                        "elb-presence: a node is in its load balancers while it runs", Optional.empty(), web::presence)
-                .map(reason -> "no node is in its load balancers");
-        part("clustercron: one node runs the job", noMembers, () -> {
-            web.master();
-            if (noEtcd.isEmpty()) {
-                web.slots();
-            }
-        });
         Optional<String> noContainers = noEtcd.or(started::noDocker);
         part("etcd-presence: the ports of containers are in etcd", noContainers, registry::containers);
         Optional<String> noManager = part("lbmanager: load balancers follow keys in etcd", noEtcd, () -> {

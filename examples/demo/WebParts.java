@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Shows elb-presence and clustercron, which need only AWS. */
+/** Shows clustercron and elb-presence, which need only AWS. */
 @NullMarked
 final class WebParts {
     private final Page page;
@@ -21,6 +21,23 @@ final class WebParts {
         this.commands = commands;
         this.fleet = fleet;
         this.jbang = jbang;
+    }
+
+    void cron() {
+        List<Node> nodes = fleet.nodes();
+        String store = "--store s3://" + fleet.addBucket("jobs") + "/cron";
+        String job =
+                jbang + " clustercron -v -o --job report --slot 1d " + store + " \\\n    asg self echo \"the report\"";
+        page.text(
+                "Every node has the same line in its crontab. The first healthy node of the group, in alphabetical order"
+                        + " of the instance IDs, is the master and runs the job. On the other nodes the exit code is 1:");
+        commands.together(nodes, job);
+        page.text(
+                "With `--slot`, an object in S3 lets the job run only once in each period, even if the master changes."
+                        + " A second start on the same day is skipped:");
+        commands.run(nodes.get(0), job);
+        page.text("S3 also keeps the result, so any node can show whether the job ran:");
+        commands.run(nodes.get(1), jbang + " clustercron jobs " + store);
     }
 
     void presence() {
@@ -38,13 +55,9 @@ final class WebParts {
         page.table(fleet.table());
     }
 
-    void master() {
+    void spotNotice() {
         List<Node> nodes = fleet.nodes();
         Node first = nodes.get(0);
-        page.text("Every node has the same line in its crontab. The first node in service, in alphabetical order of the"
-                + " instance IDs, is the master and runs the job. On the other nodes the exit code is 1:");
-        commands.together(nodes, jbang + " clustercron -v -o elb web echo \"the report\"");
-
         page.text("Node `" + first.name() + "` gets a Spot notice: EC2 will stop it in two minutes. Its elb-presence"
                 + " deregisters it now, so that requests can drain:");
         first.metadata().spotNotice("stop", Instant.now().plusSeconds(120).truncatedTo(ChronoUnit.SECONDS));
@@ -54,18 +67,7 @@ final class WebParts {
         Objects.requireNonNull(presence).end();
         first.metadata().without(MetadataServer.SPOT);
         page.table(fleet.table());
-        page.text("Another node is now the master:");
+        page.text("clustercron can also choose its master from a load balancer. That is now another node:");
         commands.run(nodes.get(1), jbang + " clustercron --explain elb web");
-    }
-
-    void slots() {
-        Node master = fleet.nodes().get(1);
-        page.text("While nodes change, two of them can each conclude that they are the master. With `--slot`, a key in"
-                + " etcd lets the job run only once in each period:");
-        String once = jbang + " clustercron -v -o --slot 12h --job report elb web echo \"the report\"";
-        commands.run(master, once);
-        commands.run(master, once);
-        page.text("etcd also keeps the result, so any node can show whether the job ran:");
-        commands.run(master, jbang + " clustercron jobs");
     }
 }

@@ -75,7 +75,23 @@ class DemoTest {
         List<String> founders = aws.group("fleet");
         assertThat(shown("The fleet")).contains(founders);
 
+        assertThat(demo.out().lines().limit(14).toList().toString())
+                .containsSubsequence("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager");
+
         awaitPart(2);
+        assertThat(shown("clustercron: "))
+                .contains("this instance is master master=" + founders.get(0), "s3://jobs/cron")
+                .containsOnlyOnce("    the report\n")
+                .containsPattern("report .* ok");
+
+        awaitPart(3);
+        assertThat(aws.members("web")).isEqualTo(founders.subList(1, 3));
+        assertThat(aws.targets("api")).hasSize(2);
+        assertThat(shown("elb-presence: "))
+                .contains("ready present=\"elb/web, tg/api\"", "reason=spot")
+                .containsPattern("tg/apl +failed +not found");
+
+        awaitPart(4);
         EtcdConnection etcd = EtcdServer.connect(URI.create(endpoint()));
         List<String> members = aws.group("fleet");
         assertThat(etcd.cluster().members().members())
@@ -86,19 +102,6 @@ class DemoTest {
         assertThat(shown("etcd-aws-cluster: "))
                 .contains(members)
                 .contains("verdict new", "verdict eject", "verdict join", "restore done");
-
-        awaitPart(3);
-        assertThat(aws.members("web")).isEqualTo(members);
-        assertThat(aws.targets("api")).hasSize(3);
-        assertThat(shown("elb-presence: "))
-                .contains("ready present=\"elb/web, tg/api\"")
-                .containsPattern("tg/apl +failed +not found");
-
-        awaitPart(4);
-        assertThat(aws.members("web")).hasSize(2);
-        assertThat(shown("clustercron: ")).containsOnlyOnce("this instance is master master=" + members.get(0));
-        assertThat(etcd.all("/clustercron/report/")).hasSize(1);
-        assertThat(shown("clustercron: ")).contains("reason=spot").containsPattern("report .* ok");
 
         awaitPart(5);
         if (demo.out().contains("Docker                   not available")) {
@@ -118,7 +121,7 @@ class DemoTest {
                     .containsPattern("alb/us-east-1/cart: changed registered=" + members.get(0));
             assertThat(aws.targets("cart")).isEmpty();
         }
-        assertThat(aws.members("shop")).hasSize(1).allMatch(aws.members("web")::contains);
+        assertThat(aws.members("shop")).hasSize(1).allMatch(members::contains);
         assertThat(etcd.all("/lbManager/elb/")).hasSize(1);
         assertThat(shown("lbmanager: ")).contains("shop");
 
@@ -133,7 +136,6 @@ class DemoTest {
             assertThat(page).asString(UTF_8).contains("<html", "lbmanager");
         }
         followTutorial(staying, bin, aws);
-        assertThat(aws.members("web")).hasSize(2);
         assertThat(etcd.cluster().members().members()).hasSize(3);
         demo.type("\n");
         assertThat(demo.exit()).as("%s", demo).isZero();
@@ -199,7 +201,7 @@ class DemoTest {
                 .env("HOME", elsewhere.toString())
                 .startWithOpenInput();
         // moto runs, and three tools.
-        awaitOutput("The tool runs before each start of etcd");
+        awaitOutput("Every node has the same line in its crontab");
         List<ProcessHandle> started = demo.handle().descendants().toList();
         assertThat(started).hasSizeGreaterThan(1);
 
