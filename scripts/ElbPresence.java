@@ -102,7 +102,7 @@ class ElbPresence extends Tool {
 
     @Option(
             names = "--dry-run",
-            description = "Print what would be done and exit. It does not test permissions; --check does.")
+            description = "Print what would be done, check the hooks, and exit. Use --check to test all permissions.")
     private boolean dryRun;
 
     @Mixin
@@ -152,7 +152,7 @@ class ElbPresence extends Tool {
             ElbPresenceCheck check = new ElbPresenceCheck(mode.toCheck(), clients, identity, timing, leave, hooks);
             return everywhere ? check.everywhere(checking) : check.named(checking, names, refs, command);
         } else if (dryRun) {
-            Log.of(name()).info("--dry-run does not test permissions; use --check for that");
+            Log.of(name()).info("--dry-run does not test permissions for changes; use --check for that");
         }
         ElbPresenceService service = new ElbPresenceService(
                 clients,

@@ -109,7 +109,7 @@ class EtcdAwsCluster extends Tool {
 
     @Option(
             names = "--dry-run",
-            description = "Log what would be done, without changing anything or waiting. It does not test permissions.")
+            description = "Log what would be done, without changing anything or waiting. Use --check to test all permissions.")
     private boolean dryRun;
 
     @Option(
@@ -186,7 +186,7 @@ class EtcdAwsCluster extends Tool {
         }
         store.ifPresent(found -> backups.checkPrefix(found, this::stopOnSignals));
         if (dryRun) {
-            Log.of(name()).info("--dry-run does not test permissions; use --check for that");
+            Log.of(name()).info("--dry-run does not test permissions for changes; use --check for that");
         }
         if (mode.backup || mode.listBackups || mode.verifyBackup != null) {
             useStore(commands, store.get(), stopOnSignals());

@@ -54,7 +54,7 @@ public final class ManagerCheck {
     }
 
     private static void logLimitOfDryRun() {
-        Log.of("lbmanager").info("--dry-run does not test permissions; use --check for that");
+        Log.of("lbmanager").info("--dry-run does not test permissions for changes; use --check for that");
     }
 
     private int check(ManagerOptions.Running how) {
