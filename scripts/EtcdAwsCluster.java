@@ -109,7 +109,8 @@ class EtcdAwsCluster extends Tool {
 
     @Option(
             names = "--dry-run",
-            description = "Log what would be done, without changing anything or waiting. Use --check to test all permissions.")
+            description =
+                    "Log what would be done, without changing anything or waiting. Use --check to test all permissions.")
     private boolean dryRun;
 
     @Option(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,26 @@ class PagesTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void everyPageThatAMessageOrACommentNamesExists() throws IOException {
+        Pattern reference = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
+        Path readme = ToolRunner.root().resolve("README.md");
+        List<String> targets = new ArrayList<>();
+        for (String folder : List.of("lib/src/main", "scripts", "examples", ".github")) {
+            try (Stream<Path> files = Files.walk(ToolRunner.root().resolve(folder))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    reference
+                            .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .results()
+                            .forEach(found -> targets.add(found.group()));
+                }
+            }
+        }
+        assertThat(targets).isNotEmpty().allSatisfy(target -> assertThat(exists(readme, target))
+                .as(target)
+                .isTrue());
     }
 
     private static boolean exists(Path page, String target) throws IOException {
