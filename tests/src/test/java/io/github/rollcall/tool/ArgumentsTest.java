@@ -128,7 +128,7 @@ class ArgumentsTest {
                 .args("--prefix", "--name=hunter2", "elb")
                 .run();
 
-        assertThat(run.err()).contains("'--name=...'").doesNotContain("hunter2");
+        assertThat(run.err()).contains("--prefix needs a value").doesNotContain("hunter2");
     }
 
     @ParameterizedTest
