@@ -104,7 +104,7 @@ class CatalogTest {
      */
     @Test
     void thePageNamesWhatEachToolDownloads() throws IOException {
-        Path file = ROOT.resolve("docs/install.md");
+        Path file = ROOT.resolve("docs/java.md");
         String page = Files.readString(file);
         for (String alias : names().toList()) {
             List<Path> jars = jars(alias);
