@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides the next step for a node that is about to start etcd. The decision is a pure function of one observation. The table in
- * {@code docs/etcd-aws-cluster.md} lists the cases.
+ * {@code docs/internals/etcd-decisions.md} lists the cases.
  *
  * <p>A node with data follows {@link RestartRules}. A node without data follows {@link JoinRules} if a cluster exists, and {@link
  * BootstrapRules} otherwise.

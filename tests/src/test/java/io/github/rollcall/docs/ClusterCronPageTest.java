@@ -26,7 +26,7 @@ class ClusterCronPageTest {
             console.loadBalancers();
             console.register(console.self());
             console.run("clustercron --slot 1h --job report elb web true");
-            console.play(Page.named("clustercron.md").block("$ etcdctl get --prefix /clustercron/report/"));
+            console.play(Page.named("stored-formats.md").block("$ etcdctl get --prefix /clustercron/report/"));
         }
         try (Console console = new Console()) {
             console.loadBalancers();

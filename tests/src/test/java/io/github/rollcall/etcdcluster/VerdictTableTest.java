@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The verdicts in {@code docs/etcd-aws-cluster.md}: each row is a scene, and what the rules decide in it. {@code tests/run
+ * The verdicts in {@code docs/internals/etcd-decisions.md}: each row is a scene, and what the rules decide in it. {@code tests/run
  * -Dtest=VerdictTableTest -Drollcall.docs=write} writes the table anew.
  */
 class VerdictTableTest extends ClusterScene {
-    private static final Path PAGE = ToolRunner.root().resolve("docs/etcd-aws-cluster.md");
+    private static final Path PAGE = ToolRunner.root().resolve("docs/internals/etcd-decisions.md");
     private static final String ELSEWHERE = "http://10.9.9.9:2380";
     private static final String QUORUM = "a cluster with a quorum";
     private static final String OWN_QUORUM = "its cluster, with a quorum";
