@@ -14,6 +14,7 @@ write_files:
   - path: /etc/cron.d/digest
     content: |
       PATH=/usr/local/bin:/usr/bin:/bin
+      # This job logs to syslog. If the host can send mail, remove -v -s, so that cron mails a failure.
       0 * * * *   root   clustercron -v -s elb web /usr/local/bin/digest
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-clustercron

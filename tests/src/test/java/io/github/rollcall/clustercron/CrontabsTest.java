@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
@@ -12,11 +13,13 @@ import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,11 +91,9 @@ class CrontabsTest {
     private long installCrontabs() throws IOException {
         List<String> crontabs =
                 new ArrayList<>(List.of(Files.readString(ToolRunner.root().resolve("examples/cron/clustercron"))));
-        for (String page : List.of("clustercron.md", "tutorial.md")) {
-            CRONTAB.matcher(Files.readString(ToolRunner.root().resolve("docs").resolve(page)))
-                    .results()
-                    .forEach(block -> crontabs.add(block.group(1)));
-        }
+        CRONTAB.matcher(Files.readString(ToolRunner.root().resolve("docs/clustercron.md")))
+                .results()
+                .forEach(block -> crontabs.add(block.group(1)));
         for (int i = 0; i < crontabs.size(); i++) {
             write("etc/cron.d/manual" + i, SCHEDULE.matcher(crontabs.get(i)).replaceAll("@reboot"));
         }
@@ -117,6 +118,15 @@ class CrontabsTest {
         moto.elbv2.registerTargets(r -> r.targetGroupArn(moto.arn(api)).targets(t -> t.id(id)));
         String bucket = Moto.name("jobs");
         S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
+        List<String> pings = new CopyOnWriteArrayList<>();
+        HttpServer monitor = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        monitor.createContext("/", exchange -> {
+            pings.add(exchange.getRequestURI().getPath());
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        monitor.start();
+        String pingUrl = "http://127.0.0.1:" + monitor.getAddress().getPort();
         try (EtcdServer etcd = EtcdServer.start()) {
             for (File call : calls) {
                 // Several crontabs have the same job, so each call gets its own slots. The log stays out of this
@@ -125,6 +135,7 @@ class CrontabsTest {
                         .filter(word -> !word.equals("-s"))
                         .map(word -> word.replace("BUCKET/PREFIX", bucket + "/cron")
                                 .replaceFirst("^report$", "report" + call.getName())
+                                .replaceFirst("^https://[^/]+", pingUrl)
                                 .replaceFirst("^web$", web)
                                 .replaceFirst("^api$", api)
                                 .replaceFirst("^(/usr/local/bin/.*|logger|docker)$", "true"))
@@ -139,6 +150,9 @@ class CrontabsTest {
 
                 assertThat(run.exit()).as("%s: %s", words, run).isZero();
             }
+        } finally {
+            monitor.stop(0);
         }
+        assertThat(pings).contains("/ping/UUID/start", "/ping/UUID/0");
     }
 }

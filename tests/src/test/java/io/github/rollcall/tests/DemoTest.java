@@ -179,6 +179,7 @@ class DemoTest {
                         "report sent",
                         "exit code 0",
                         "exit code 1");
+        assertThat(shell.out()).contains("failed: 0");
         assertThat(aws.members("tutorial")).isEmpty();
     }
 
