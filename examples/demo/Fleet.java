@@ -26,7 +26,7 @@ final class Fleet {
     /** Which instances are registered, by the name of the load balancer. */
     private final Map<String, Supplier<List<String>>> balancers = new LinkedHashMap<>();
 
-    /** A group of three, a classic load balancer `web` and a target group `api`. @param lab for the nodes' files */
+    /** Creates a group of three, the classic load balancer web and the target group api. The nodes' files are in {@code lab}. */
     Fleet(Moto moto, Path lab) {
         this.moto = moto;
         this.lab = lab;
@@ -40,7 +40,7 @@ final class Fleet {
     void addTargetGroup(String name) {
         moto.targetGroup(name, TargetTypeEnum.INSTANCE);
         balancers.put("tg/" + name, () -> moto.targets(name).stream()
-                .map(target -> target.split(":")[0])
+                .map(target -> target.split(":", 2)[0])
                 .toList());
     }
 
@@ -86,7 +86,7 @@ final class Fleet {
                 now.stream().filter(id -> !known.contains(id)).findFirst().orElseThrow());
     }
 
-    /** Whether a load balancer has the node. @param balancer {@code elb/NAME} or {@code tg/NAME} */
+    /** Returns true if the load balancer {@code elb/NAME} or {@code tg/NAME} has the node. */
     boolean isRegistered(String balancer, Node node) {
         return balancers.get(balancer).get().contains(node.id());
     }

@@ -13,6 +13,7 @@ import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +120,7 @@ class CrontabsTest {
         String bucket = Moto.name("jobs");
         S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
         List<String> pings = new CopyOnWriteArrayList<>();
-        HttpServer monitor = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer monitor = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         monitor.createContext("/", exchange -> {
             pings.add(exchange.getRequestURI().getPath());
             exchange.sendResponseHeaders(200, -1);
