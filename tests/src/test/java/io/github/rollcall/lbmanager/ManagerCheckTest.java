@@ -18,6 +18,7 @@ import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,11 @@ class ManagerCheckTest {
             <DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancers><member><AvailabilityZones><member>
             <ZoneName>us-east-1a</ZoneName></member></AvailabilityZones></member></LoadBalancers></DescribeLoadBalancersResult>
             </DescribeLoadBalancersResponse>
+            """;
+    private static final String ACCEPTED_CHANGE =
+            """
+            <ChangeResourceRecordSetsResponse><ChangeInfo><Id>/change/C1</Id><Status>PENDING</Status>
+            <SubmittedAt>2026-01-01T00:00:00Z</SubmittedAt></ChangeInfo></ChangeResourceRecordSetsResponse>
             """;
 
     private final EtcdServer etcd = EtcdServer.start();
@@ -121,6 +127,40 @@ class ManagerCheckTest {
                 .isNotEmpty()
                 .allMatch(request ->
                         request.body().contains(NOBODY) || request.body().contains("rollcall-check-"));
+    }
+
+    /** This server applies any UPSERT, even with a duplicate value, unless it rejects a deletion in the same batch. */
+    @ParameterizedTest
+    @CsvSource({
+        "InvalidChangeBatch, DELETE, sync, ok",
+        "InvalidChangeBatch, DELETE, upsert-only, ok",
+        "InvalidChangeBatch, CREATE, sync, failed",
+        "InvalidChangeBatch, CREATE, upsert-only, not checked",
+        "InvalidInput, DELETE, sync, not checked",
+        "accepted, DELETE, sync, not checked"
+    })
+    void noRecordIsWrittenIfTheServerAcceptsDuplicateValues(
+            String deletion, String allowedBesidesUpsert, String policy, String result) {
+        String change = "route53:ChangeResourceRecordSets";
+        List<String> applied = new CopyOnWriteArrayList<>();
+        iam.enforce(
+                IamPolicy.of("lbmanager-route53").onlyIf(change, change + "Actions", "UPSERT", allowedBesidesUpsert));
+        iam.answer(change, request -> {
+            if (request.body().contains(">DELETE<") && !deletion.equals("accepted")) {
+                return Response.error(400, deletion, "The record set was not found");
+            }
+            if (request.body().contains(">UPSERT<")) {
+                applied.add(request.body());
+            }
+            return new Response(200, ACCEPTED_CHANGE);
+        });
+        put(WWW + "/multiple/10.0.0.1");
+
+        CheckReport.Row row = CheckReport.of(check("--policy", policy).run()).row(WWW + " change");
+
+        assertThat(applied).isEmpty();
+        assertThat(row.result()).isEqualTo(result);
+        assertThat(row.detail()).contains(change);
     }
 
     @Test

@@ -66,18 +66,33 @@ public record Permission(String action, String resource) {
      * @param isExpected recognizes the error with which AWS rejects the request after it has authorized it
      */
     public Finding probe(Supplier<?> request, Predicate<RollcallException> isExpected) {
+        return probe(request, isExpected, allowed());
+    }
+
+    /**
+     * Tests the permission with a request that AWS must reject. If the server accepts it, the result is "not checked".
+     *
+     * @param isExpected recognizes the error with which AWS rejects the request after it has authorized it
+     */
+    public Finding probeRejection(Supplier<?> request, Predicate<RollcallException> isExpected) {
+        return probe(request, isExpected, inconclusive("the server accepted an invalid request"));
+    }
+
+    private Finding probe(Supplier<?> request, Predicate<RollcallException> isExpected, Finding ifAccepted) {
         try {
             call(request);
-            return allowed();
+            return ifAccepted;
         } catch (RollcallException e) {
             if (e.exit() != ExitCode.REFUSED && isExpected.test(e)) {
                 return allowed();
             }
             boolean isInconclusive = AwsErrors.code(e).matches("Validation(Error|Exception)|InvalidInput");
-            return isInconclusive
-                    ? Finding.notChecked("the probe for " + action + " was inconclusive: " + e.problem())
-                    : Finding.failed(e);
+            return isInconclusive ? inconclusive(e.problem()) : Finding.failed(e);
         }
+    }
+
+    private Finding inconclusive(String reason) {
+        return Finding.notChecked("the probe for " + action + " was inconclusive: " + reason);
     }
 
     /** Returns the finding for a request that has failed. */

@@ -19,7 +19,6 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
-import software.amazon.awssdk.services.route53.model.ChangeAction;
 import software.amazon.awssdk.services.route53.model.RRType;
 
 /** Tests the permissions for Route 53 with requests that cannot have an effect. */
@@ -60,15 +59,19 @@ final class Route53Checks {
             if (toWrite.isEmpty() && !deletes) {
                 continue;
             }
-            Finding deletion = probe(aws, name, impossibleDeletion(name, type));
+            Change guard = impossibleDeletion(name, type);
+            Finding deletion = probe(aws, name, List.of(guard));
+            if (deletes && deletion.exit() == ExitCode.REFUSED) {
+                problems.add(denied(
+                        deletion,
+                        scope(toWrite.isEmpty() ? "the action DELETE" : "the actions UPSERT and DELETE", name, type)
+                                + "; DELETE is not needed with --policy upsert-only"));
+                continue;
+            }
             if (!toWrite.isEmpty()) {
                 tested.add("UPSERT of " + type);
-                // An emulator that does not reject the deletion as Route 53 does might apply the invalid UPSERT.
-                boolean validates = deletion.result() == Finding.Result.OK || deletion.exit() == ExitCode.REFUSED;
-                problems.add(
-                        validates
-                                ? probe(aws, name, invalidUpsert(name, type, listed.isEmpty() ? toWrite : listed))
-                                : deletion);
+                Change upsert = invalidUpsert(name, type, listed.isEmpty() ? toWrite : listed);
+                problems.add(guardedUpsert(aws, name, guard, deletion, upsert));
             }
             if (deletes) {
                 tested.add("DELETE of " + type);
@@ -83,6 +86,36 @@ final class Route53Checks {
                 .orElseGet(() -> tested.isEmpty()
                         ? Finding.notChecked("lbmanager has nothing to change")
                         : Finding.ok(CHANGE + " is allowed on " + zoneArn(name) + " for " + String.join(", ", tested)));
+    }
+
+    /**
+     * Tests an UPSERT in one batch with a deletion that the server has just rejected. A batch is applied completely or not at all,
+     * so the UPSERT has no effect even if the server accepts its values. Without that rejection, the UPSERT is not sent.
+     *
+     * @param ofGuard the result of sending the deletion alone
+     */
+    private static Finding guardedUpsert(
+            AwsClients aws, LoadBalancerId name, Change guard, Finding ofGuard, Change upsert) {
+        String scope =
+                scope("the action UPSERT", name, upsert.resourceRecordSet().type());
+        if (ofGuard.exit() == ExitCode.REFUSED) {
+            return Finding.notChecked(
+                    "UPSERT can be tested safely only together with a DELETE, which was refused: " + ofGuard.detail(),
+                    "confirm that the policy allows " + CHANGE + " on " + zoneArn(name) + ", for " + scope);
+        }
+        if (ofGuard.result() != Finding.Result.OK) {
+            return ofGuard;
+        }
+        Finding finding = probe(aws, name, List.of(guard, upsert));
+        return finding.exit() == ExitCode.REFUSED ? denied(finding, scope) : finding;
+    }
+
+    private static Finding denied(Finding denial, String scope) {
+        return Finding.failed(denial.exit(), denial.detail(), denial.remedy() + ", for " + scope);
+    }
+
+    private static String scope(String actions, LoadBalancerId name, RRType type) {
+        return actions + ", the name " + name.domain() + " and the type " + type;
     }
 
     private static List<String> addresses(Set<Member> members, RRType type) {
@@ -103,21 +136,21 @@ final class Route53Checks {
                 .build());
     }
 
-    /** Route 53 rejects a record set that has a value twice. The values are real ones, so they could do no harm either. */
+    /** As a second safeguard, the record set has a value twice, which Route 53 rejects. Never send this change alone. */
     private static Change invalidUpsert(LoadBalancerId name, RRType type, List<String> addresses) {
         List<String> values = new ArrayList<>(addresses);
         values.add(addresses.get(0));
         return AddressRecords.upsert(name.domain(), type, values, DnsApi.DEFAULT_TTL);
     }
 
-    /** Route 53's rejection also tells whether the name belongs in the zone. */
-    private static Finding probe(AwsClients aws, LoadBalancerId name, Change change) {
+    /** Returns ok only if the batch is authorized and then rejected. The rejection also tells whether the name is in the zone. */
+    private static Finding probe(AwsClients aws, LoadBalancerId name, List<Change> changes) {
         Route53Client client = aws.client(Route53Client.builder(), name.region());
         Finding finding = new Permission(CHANGE, zoneArn(name))
-                .probe(
+                .probeRejection(
                         () -> client.changeResourceRecordSets(r -> r.hostedZoneId(name.zone())
                                 .changeBatch(batch ->
-                                        batch.comment("rollcall-check-probe").changes(change))),
+                                        batch.comment("rollcall-check-probe").changes(changes))),
                         error -> AwsErrors.code(error).equals("InvalidChangeBatch") && !isOutsideZone(error.problem()));
         if (finding.isFailed() && isOutsideZone(finding.detail())) {
             return Finding.failed(
@@ -125,13 +158,7 @@ final class Route53Checks {
                     name.domain() + " does not belong in the hosted zone " + name.zone(),
                     "correct the zone ID or the domain name in the keys");
         }
-        if (finding.exit() != ExitCode.REFUSED) {
-            return finding;
-        }
-        String request = "the action " + change.action() + ", the name " + name.domain() + " and the type "
-                + change.resourceRecordSet().type();
-        String alternative = change.action() == ChangeAction.DELETE ? "; alternatively, use --policy upsert-only" : "";
-        return Finding.failed(finding.exit(), finding.detail(), finding.remedy() + ", for " + request + alternative);
+        return finding;
     }
 
     private static boolean isOutsideZone(String message) {
