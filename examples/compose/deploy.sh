@@ -60,6 +60,13 @@ all_serve() {
   [ $# -gt 0 ] && [ "$serving" = " $*" ]
 }
 
+# An interrupted run may have withdrawn replicas. They must serve again if too few others are healthy.
+undo_earlier_markers() {
+  find_serving $old
+  [ "$(echo $serving | wc -w)" -lt "$replicas" ] || return 0
+  for container in $old; do docker exec "$container" rm -f /dev/shm/draining 2>/dev/null || true; done
+}
+
 # Makes the old replicas serve again, removes the new replicas that are not needed, and fails.
 roll_back() {
   for container in $marked; do
@@ -77,6 +84,7 @@ roll_back() {
       *) docker rm --force "$container" >/dev/null ;;
     esac
   done
+  [ -z "$is_resumed" ] || [ -n "$marked" ] || undo_earlier_markers
   [ -z "$marked$is_resumed" ] || fail "$1; $unfinished" "${2:-1}"
   docker volume rm "$record" >/dev/null
   find_serving $old

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,33 @@ class DeployInterruptionTest {
                 assertThat(world.resolve("outages")).as(scene).doesNotExist();
             }
         }
+    }
+
+    @Test
+    void aSecondRunThatFailsBringsBackTheReplicasThatTheFirstRunWithdrew() throws IOException {
+        Path world = world(0);
+        for (var file : Map.of(
+                        "c001",
+                        "marked",
+                        "c002",
+                        "marked",
+                        "c051",
+                        "crashing",
+                        "c052",
+                        "crashing",
+                        "volume",
+                        "c001 c002")
+                .entrySet()) {
+            Files.writeString(world.resolve(file.getKey()), file.getValue() + "\n");
+        }
+
+        ToolRunner.Run run = deploy(world).env("NEW_STATE", "crashing").run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(containers(world))
+                .containsEntry("c001", "healthy")
+                .containsEntry("c002", "healthy")
+                .hasSize(4);
     }
 
     private Path world(int step) throws IOException {
