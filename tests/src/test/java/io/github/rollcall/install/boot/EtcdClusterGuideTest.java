@@ -33,7 +33,8 @@ class EtcdClusterGuideTest extends GuideScene {
         guide.run(node, "--check-unit");
         guide.run(node, "--verify-backup");
         for (int port : List.of(2379, 2380)) {
-            String request = "curl -fsS --cacert /etc/etcd/ca.pem https://" + node.address() + ":" + port + "/version";
+            String request =
+                    "curl -fsS --http1.1 --cacert /etc/etcd/ca.pem https://" + node.address() + ":" + port + "/version";
             node.sh(request + " --cert /etc/etcd/node.pem --key /etc/etcd/node.key");
             assertThat(node.run(request).exit())
                     .as("port %d without a certificate", port)
