@@ -24,7 +24,7 @@ class NightlyJobGuideTest extends GuideScene {
         closedAfterwards(alerts::stop);
         alerts.stubFor(post(anyUrl()).willReturn(ok()));
         open("nightly-job.md", "web", guest -> {});
-        guide.with("PING_URL", vpc.expose(URI.create(alerts.baseUrl())) + "/report");
+        guide.with("CHECK_URL", vpc.expose(URI.create(alerts.baseUrl())) + "/report");
         publishInPlaceOfTheReader("clustercron");
         Guest existing = fleet.resize(1).instances().get(0).guest();
 
