@@ -111,7 +111,10 @@ public final class Rollcall implements AutoCloseable {
         return members.stream().filter(member -> !member.isHealthy()).toList();
     }
 
-    /** Returns the members that an earlier run took out with {@code whileOut} and did not get back into service. */
+    /**
+     * Returns the members that an earlier run took out with {@code whileOut} and did not get back into service. In a script of the
+     * shell, this includes the members that an interrupted run of the same script passed to {@code takeOut}.
+     */
     public List<Registration> leftOut(String balancer) {
         return clients.outings().leftOut(balancer);
     }

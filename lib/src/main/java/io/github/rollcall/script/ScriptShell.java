@@ -2,6 +2,7 @@ package io.github.rollcall.script;
 
 import io.github.rollcall.script.internal.shell.InteractiveShell;
 import io.github.rollcall.script.internal.shell.ScriptRun;
+import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
@@ -33,11 +34,22 @@ public final class ScriptShell {
                 throw new RollcallException(
                         ExitCode.USAGE, file + " is not a JShell script; run it with jbang, without the word shell");
             }
-            return ScriptRun.run(words.get(0), read(file), words.subList(1, words.size()));
+            String script = read(file);
+            return runScript(words.get(0), String.valueOf(file.getFileName()), script, words.subList(1, words.size()));
         }
-        return isInputATerminal()
-                ? InteractiveShell.run()
-                : ScriptRun.run("standard input", TextFiles.decode(System.in.readAllBytes()), List.of());
+        if (isInputATerminal()) {
+            return InteractiveShell.run();
+        }
+        String script = TextFiles.decode(System.in.readAllBytes());
+        return runScript("standard input", script, script, List.of());
+    }
+
+    private static int runScript(String name, String identity, String script, List<String> arguments) {
+        try (ScriptLife life = ScriptLife.begin(identity, arguments)) {
+            int code = ScriptRun.run(name, script, arguments);
+            life.finish();
+            return code;
+        }
     }
 
     private static String read(Path file) {

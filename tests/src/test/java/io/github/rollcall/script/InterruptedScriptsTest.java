@@ -39,6 +39,14 @@ class InterruptedScriptsTest {
             patch.accept("i-1");
             rc.putBack(registrations, TIMEOUT);
         }),
+        PATCH_EVERY_MEMBER_IN_THREE_CALLS(ADDRESSES.keySet(), (rc, patch) -> {
+            for (Registration member : rc.members("tg/api")) {
+                List<Registration> registrations = rc.registrations(member.id(), "");
+                rc.takeOut(registrations, TIMEOUT);
+                patch.accept(member.id());
+                rc.putBack(registrations, TIMEOUT);
+            }
+        }),
         PATCH_EVERY_MEMBER(ADDRESSES.keySet(), (rc, patch) -> rc.members("tg/api")
                 .forEach(member -> rc.whileOut(member.id(), TIMEOUT, () -> patch.accept(member.id()))));
 
@@ -101,7 +109,9 @@ class InterruptedScriptsTest {
                 fleet.unregistered()
                         .forEach(id -> assertThat(first.err()).as(scene).contains("rc.putBack(\"" + id + "\")"));
             }
-            if (fault == Fault.SIGNAL && fleet.patched.isEmpty() && script != Script.PATCH_IN_THREE_CALLS) {
+            if (fault == Fault.SIGNAL
+                    && fleet.patched.isEmpty()
+                    && !script.name().endsWith("IN_THREE_CALLS")) {
                 assertThat(fleet.unregistered()).as(scene).isEmpty();
             }
             if (fleet.steps < step) {

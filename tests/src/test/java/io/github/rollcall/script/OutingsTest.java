@@ -235,6 +235,35 @@ class OutingsTest {
         assertThat(List.of(api.state("i-1"), green.state("i-1"))).containsExactly(State.ABSENT, State.HEALTHY);
     }
 
+    private Result loop(Runnable patch) {
+        return world.run(rc -> rc.members("tg/api").forEach(member -> {
+            rc.takeOut(List.of(member), TIMEOUT);
+            patch.run();
+            rc.putBack(List.of(member), TIMEOUT);
+        }));
+    }
+
+    @Test
+    void aLoopOfTakeOutAndPutBackContinuesWithTheMemberThatItLeftOut() {
+        Result failed = loop(() -> {
+            throw new RollcallException(3, "no disk");
+        });
+
+        assertEnds(loop(() -> seen.add(api.state("i-1"))), 0);
+
+        assertThat(seen).containsExactly(State.ABSENT, State.HEALTHY);
+        assertEnds(failed, 3, "stays out", REMEDY);
+    }
+
+    @Test
+    void theTakeOutOfAFinishedRunIsFinal() {
+        assertEnds(world.run(rc -> rc.takeOut(rc.members("tg/api").subList(0, 1), TIMEOUT)), 0);
+
+        assertThat(loop(() -> {}).err()).doesNotContain("i-1");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
     @Test
     void aMemberThatSomebodyElseDrainsIsNotPutBack() {
         api.deregister(FIRST);

@@ -159,6 +159,31 @@ class ShippedScriptsTest {
         assertThat(api.registered()).hasSize(2);
     }
 
+    @Test
+    void aTakeOutIsContinuedAfterASignalAndIsFinalAfterAnExit() throws IOException {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        Path script = Files.writeString(
+                folder.resolve("next.jsh"),
+                """
+                var next = rc.members("tg/api").get(0);
+                rc.takeOut(List.of(next), Duration.ofMinutes(1));
+                System.err.println("took " + next.id());
+                if (System.getenv("HANG") != null) Thread.sleep(3_600_000);
+                System.exit(0);
+                """);
+        ToolRunner shell = ToolRunner.withoutJbang("Shell")
+                .aws(aws.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args(script.toString());
+        try (ToolRunner.Run stopped = shell.env("HANG", "1").start().says("took " + FIRST)) {
+            assertThat(stopped.signal("TERM").exit()).as("%s", stopped).isEqualTo(143);
+        }
+
+        assertThat(shell.run().err()).contains("took " + FIRST);
+        assertThat(shell.run().err()).contains("took " + SECOND);
+        assertThat(api.registered()).isEmpty();
+    }
+
     /** AWS ignores the registration of a draining address, so the first signal cannot end this script soon. */
     @Test
     void aSecondSignalExitsImmediatelyAndNamesTheMember() throws IOException {

@@ -7,10 +7,12 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.script.internal.traffic.Hosts;
 import io.github.rollcall.script.internal.traffic.Outings;
 import io.github.rollcall.script.internal.traffic.ScriptClock;
+import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -45,8 +47,9 @@ final class SimulatedScripts implements AutoCloseable {
 
     Result run(Consumer<Outings> script) {
         try (InProcess.Recording log = new InProcess.Recording()) {
-            try {
+            try (ScriptLife life = ScriptLife.begin("script.jsh", List.of())) {
                 script.accept(open());
+                life.finish();
                 return new Result(0, log.err());
             } catch (RollcallException e) {
                 return new Result(e.exit(), log.err() + e.getMessage());

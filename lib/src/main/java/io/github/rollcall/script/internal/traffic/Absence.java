@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * @param isDrained true if the end of the drain was observed
  * @param isReturning true if a registration was attempted since the last observed drain
  * @param since the time of the last deregistration
+ * @param script the {@link ScriptLife#id} of a run that called {@code takeOut} and is not known to have finished, or an empty string
  */
 @NullMarked
 record Absence(
@@ -27,7 +28,8 @@ record Absence(
         boolean wasHealthy,
         boolean isDrained,
         boolean isReturning,
-        Instant since) {
+        Instant since,
+        String script) {
     /** Whether the member is expected back. */
     enum Intent {
         /** {@code whileOut} or {@code putBack} has not finished. */
@@ -61,19 +63,23 @@ record Absence(
     }
 
     Absence with(Intent changed) {
-        return new Absence(balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since);
+        return new Absence(balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script);
+    }
+
+    Absence withScript(String changed) {
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, isDrained, isReturning, since, changed);
     }
 
     Absence deregisteredAt(Instant time) {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, false, isReturning, time);
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script);
     }
 
     Absence drained() {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, true, false, since);
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, true, false, since, script);
     }
 
     Absence returning() {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, isDrained, true, since);
+        return new Absence(balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script);
     }
 
     Registration asRegistration() {

@@ -63,6 +63,7 @@ record AbsenceFiles(Path folder) {
         fields.setProperty("isDrained", String.valueOf(absence.isDrained()));
         fields.setProperty("isReturning", String.valueOf(absence.isReturning()));
         fields.setProperty("since", absence.since().toString());
+        fields.setProperty("script", absence.script());
         Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
         // Unlike a channel, this stream also works on an interrupted thread.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
@@ -105,7 +106,8 @@ record AbsenceFiles(Path folder) {
                     Boolean.parseBoolean(field(fields, "wasHealthy")),
                     Boolean.parseBoolean(field(fields, "isDrained")),
                     Boolean.parseBoolean(field(fields, "isReturning")),
-                    Instant.parse(field(fields, "since"))));
+                    Instant.parse(field(fields, "since")),
+                    fields.getProperty("script", "")));
         } catch (NoSuchFileException deletedMeanwhile) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException | DateTimeException e) {

@@ -28,16 +28,21 @@ final class Absences {
 
     private static final Duration KEPT_IF_INDEFINITE = Duration.ofDays(30);
 
+    private static final String RUNNING = "running ";
+
     private final Supplier<Path> folder;
     private final Hosts hosts;
     private final InstantSource clock;
+    private final ScriptLife life;
+    private final Set<String> awaitingTheEnd = ConcurrentHashMap.newKeySet();
     private final Set<String> ofThisRun = ConcurrentHashMap.newKeySet();
     private final Set<String> unsaved = ConcurrentHashMap.newKeySet();
 
-    Absences(Supplier<Path> folder, Hosts hosts, InstantSource clock) {
+    Absences(Supplier<Path> folder, Hosts hosts, InstantSource clock, ScriptLife life) {
         this.folder = folder;
         this.hosts = hosts;
         this.clock = clock;
+        this.life = life;
     }
 
     private AbsenceFiles files() {
@@ -53,6 +58,34 @@ final class Absences {
     }
 
     void save(Absence absence) {
+        if (!absence.isTemporary() && life.isObserved() && awaitingTheEnd.add(absence.key())) {
+            settleAtTheEnd(absence.key());
+        }
+        write(absence.withScript(absence.isTemporary() ? "" : life.id()));
+    }
+
+    /** A {@code takeOut} becomes final when its script finishes. Until then, a claim shows that the script is still running. */
+    private void settleAtTheEnd(String key) {
+        Claims running = new Claims(folder());
+        running.take(RUNNING + key);
+        life.onEnd(isFinished -> {
+            try (running) {
+                find(key).filter(absence -> absence.script().equals(life.id())).ifPresent(absence -> {
+                    if (isFinished) {
+                        write(absence.withScript(""));
+                    } else {
+                        Log.of(absence.balancer())
+                                .warn(
+                                        "stays out after the script stopped early; " + absence.remedy(),
+                                        "member",
+                                        absence.member());
+                    }
+                });
+            }
+        });
+    }
+
+    private void write(Absence absence) {
         ofThisRun.add(absence.key());
         try {
             files().save(absence);
@@ -93,9 +126,27 @@ final class Absences {
     /** Returns the temporary absences of one load balancer, given its current members. */
     List<Absence> in(Place place, List<MemberHealth> listed) {
         return current(
-                absence -> absence.isTemporary() && absence.place().equals(place.key()), absence -> listed.stream()
-                        .anyMatch(health ->
-                                health.member().equals(absence.member()) && health.state() == State.IN_SERVICE));
+                absence -> absence.isTemporary() && absence.place().equals(place.key()),
+                absence -> isInService(absence, listed));
+    }
+
+    /**
+     * Returns the members of one load balancer that are still out after an earlier run of this script passed them to {@code
+     * takeOut} and was not seen to finish.
+     */
+    List<Absence> takenOutByThisScript(Place place, List<MemberHealth> listed) {
+        return current(
+                absence -> absence.script().equals(life.id())
+                        && absence.place().equals(place.key())
+                        && isAbandoned(absence)
+                        && !Claims.isTaken(folder(), RUNNING + absence.key())
+                        && !(isInService(absence, listed) && isOlder(absence, SETTLED)),
+                absence -> isInService(absence, listed));
+    }
+
+    private static boolean isInService(Absence absence, List<MemberHealth> listed) {
+        return listed.stream()
+                .anyMatch(health -> health.member().equals(absence.member()) && health.state() == State.IN_SERVICE);
     }
 
     /** Returns the absences of an instance or address, given the registrations that a search has found. */

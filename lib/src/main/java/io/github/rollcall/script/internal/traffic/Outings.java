@@ -41,6 +41,7 @@ public final class Outings {
 
     private final Balancers balancers;
     private final ScriptClock clock;
+    private final ScriptLife life = ScriptLife.current();
     private final Absences absences;
 
     /**
@@ -51,7 +52,7 @@ public final class Outings {
     public Outings(AwsClients aws, Hosts hosts, ScriptClock clock, Path state) {
         this.balancers = new Balancers(aws, hosts);
         this.clock = clock;
-        this.absences = new Absences(() -> state.resolve(aws.region()), hosts, clock.time());
+        this.absences = new Absences(() -> state.resolve(aws.region()), hosts, clock.time(), life);
     }
 
     /** Returns the members that an earlier run left out, followed by the other members. */
@@ -75,11 +76,9 @@ public final class Outings {
             rows.forEach(row -> listed.put(row.key(), registration(row)));
             List<Registration> leftOut = new ArrayList<>();
             for (Absence absence :
-                    absences.in(place, rows.stream().map(Row::health).toList())) {
-                if (place.selects(absence.member()) && absences.isAbandoned(absence)) {
-                    Registration current = listed.remove(absence.key());
-                    leftOut.add(current == null ? absence.asRegistration() : current);
-                }
+                    unfinishedIn(place, rows.stream().map(Row::health).toList())) {
+                Registration current = listed.remove(absence.key());
+                leftOut.add(current == null ? absence.asRegistration() : current);
             }
             // An instance that is back here can still be out of another load balancer.
             Set<String> unfinished = absences.unfinishedOwners();
@@ -92,6 +91,23 @@ public final class Outings {
             // The message of AWS does not always say which name it did not find.
             throw AwsErrors.isNotFound(e) ? new RollcallException(e.exit(), name + ": " + e.getMessage(), e) : e;
         }
+    }
+
+    /** If the end of a run cannot be observed, its {@code takeOut} may have been final. Such members only cause a warning. */
+    private List<Absence> unfinishedIn(Place place, List<MemberHealth> listed) {
+        List<Absence> takenOut = absences.takenOutByThisScript(place, listed).stream()
+                .filter(absence -> place.selects(absence.member()))
+                .toList();
+        takenOut.forEach(absence -> Log.of(absence.balancer())
+                .warn(
+                        "an earlier run of this script took it out and did not put it back; " + absence.remedy(),
+                        "member",
+                        absence.member()));
+        return Stream.concat(
+                        absences.in(place, listed).stream()
+                                .filter(absence -> place.selects(absence.member()) && absences.isAbandoned(absence)),
+                        life.isObserved() ? takenOut.stream() : Stream.empty())
+                .toList();
     }
 
     private static Registration registration(Row row) {
@@ -298,7 +314,8 @@ public final class Outings {
                 given.isHealthy() || recorded.filter(Absence::wasHealthy).isPresent(),
                 recorded.filter(Absence::isDrained).isPresent(),
                 recorded.filter(Absence::isReturning).isPresent(),
-                recorded.map(Absence::since).orElse(Instant.EPOCH));
+                recorded.map(Absence::since).orElse(Instant.EPOCH),
+                "");
         if (recorded.isPresent()) {
             return new Target(place, absence, isOut ? Origin.LEFT_OUT : Origin.RECORDED);
         }
