@@ -69,7 +69,7 @@ public final class CronCheck {
             if (cron.usesStore()) {
                 storage.s3()
                         .ifPresentOrElse(
-                                location -> S3StoreChecks.add(list, aws, location, job.name()),
+                                location -> S3StoreChecks.add(list, aws, location, job.plan(slot)),
                                 () -> EtcdStoreChecks.add(list, EtcdChecks.cluster(list, etcd), job.plan(slot)));
             }
             job.slotLength()

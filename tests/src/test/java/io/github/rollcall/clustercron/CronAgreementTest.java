@@ -34,6 +34,9 @@ class CronAgreementTest {
                         "no s3:DeleteObject",
                         "a later run must delete old slots",
                         job -> job.iam.enforce(POLICY.without("s3:DeleteObject")))
+                .harmless("policy", "only this job", job -> job.iam.enforce(only("cron/*/report")))
+                .fault("policy", "only another job", "s3:", job -> job.iam.enforce(only("cron/*/cleanup")))
+                .fault("policy", "no slots", "s3:", job -> job.iam.enforce(only("cron/jobs")))
                 .fault("region", "another region", "eu-west-1", job -> job.options.add("--region=eu-west-1"))
                 .fault("group", "a mistyped group", "wrokers", job -> job.group = "wrokers")
                 .fault("store", "a mistyped bucket", "bucket", job -> job.store = "s3://no-such-bucket/cron")
@@ -48,6 +51,10 @@ class CronAgreementTest {
                 .exception("state", "not a member", "the job never runs on this instance", job -> job.isOn("i-0123"))
                 .cases()
                 .map(one -> DynamicTest.dynamicTest(one.name(), one.verify()::run));
+    }
+
+    private static IamPolicy only(String folders) {
+        return IamPolicy.of("clustercron-asg", "clustercron-s3").with("PREFIX", folders);
     }
 
     private static final class Job implements CheckAgreement.SetUp {

@@ -61,7 +61,7 @@ class CronCheckTest {
         new CheckProof(iam, policy, this::objects).verify(check);
 
         assertThat(iam.requests()).filteredOn(IamRequest::isWrite).isNotEmpty().allMatch(request -> request.resource()
-                .contains("/cron/check/"));
+                .contains("/check-"));
         assertThat(folder.resolve("ran")).doesNotExist();
 
         // The slot is still free, and the policy is enough for a real run.

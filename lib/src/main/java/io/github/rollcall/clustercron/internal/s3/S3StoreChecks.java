@@ -7,14 +7,20 @@ import io.github.rollcall.aws.internal.s3.S3Bucket.Outcome;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.clustercron.internal.store.JobPlan;
 import io.github.rollcall.clustercron.internal.store.PauseCheck;
 import io.github.rollcall.tool.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks the access to a store in S3 with probe objects below {@code check/}. It creates no object that it may not delete. */
+/**
+ * Checks the access to a store in S3. The probe objects are beside the job's own objects, because a policy can be limited to one job.
+ * It creates no object that it may not delete.
+ */
 @NullMarked
 public final class S3StoreChecks {
     /** No object has this ETag, so a request with it changes nothing. */
@@ -24,19 +30,28 @@ public final class S3StoreChecks {
     private final StoreLayout location;
     private final String probe;
 
-    private S3StoreChecks(AwsClients aws, S3StoreSettings settings) {
+    /** The keys in the other folders that a run writes to. */
+    private final List<String> otherProbes = new ArrayList<>();
+
+    private S3StoreChecks(AwsClients aws, S3StoreSettings settings, JobPlan plan) {
         this.bucket = settings.bucket(aws);
         this.location = settings.layout();
-        this.probe = location.prefix() + "check/" + UUID.randomUUID();
+        String name = "check-" + UUID.randomUUID();
+        this.probe = location.job(plan.job()) + name;
+        if (plan.slot().isPresent()) {
+            otherProbes.add(location.slots(plan.job()) + name);
+        }
     }
 
     /** Adds the rows. */
-    public static void add(Checklist list, Fact<AwsClients> aws, S3StoreSettings settings, String job) {
+    public static void add(Checklist list, Fact<AwsClients> aws, S3StoreSettings settings, JobPlan plan) {
+        String job = plan.job();
         Fact<AwsClients> accepted = settings.guard().needsListing()
                 ? aws.after(
                         list.find("S3 prefix", aws, clients -> unusualPrefix(clients, settings), finding -> finding))
                 : aws;
-        Fact<S3StoreChecks> store = accepted.and(Fact.of(settings), S3StoreChecks::new);
+        Fact<S3StoreChecks> store =
+                accepted.and(Fact.of(plan), (clients, own) -> new S3StoreChecks(clients, settings, own));
         Fact<Finding> listing = list.find("S3 list", store, checks -> checks.list(job), finding -> finding);
         // Without the permission to list, S3 also denies reading an object that does not exist.
         Fact<Finding> reading =
@@ -87,7 +102,11 @@ public final class S3StoreChecks {
 
     private Finding write() {
         try {
-            return onObjects("s3:PutObject").probe(() -> bucket.write(probe, "probe"));
+            return onObjects("s3:PutObject").probe(() -> {
+                // A sweep reads every slot, so no probe is created among them.
+                otherProbes.forEach(key -> bucket.replace(key, "probe", WRONG_ETAG));
+                return bucket.write(probe, "probe");
+            });
         } finally {
             deleteProbe();
         }
@@ -119,6 +138,7 @@ public final class S3StoreChecks {
 
     private boolean deleteProbe() {
         bucket.delete(probe);
+        otherProbes.forEach(bucket::delete);
         return true;
     }
 

@@ -40,12 +40,16 @@ public record StoreLayout(S3Location location) {
         return prefix() + "jobs/";
     }
 
+    String job(String job) {
+        return jobs() + segment(job) + "/";
+    }
+
     String status(String job) {
-        return jobs() + segment(job) + "/status";
+        return job(job) + "status";
     }
 
     String paused(String job) {
-        return jobs() + segment(job) + "/paused";
+        return job(job) + "paused";
     }
 
     String outputs(String job) {
