@@ -80,6 +80,8 @@ public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
                 .replace(' ', 'T')
                 .replaceFirst("(?i)^(\\d{4})(\\d\\d)(\\d\\d)T", "$1-$2-$3T")
                 .replaceFirst("(?i)T(\\d\\d)(\\d\\d)(\\d\\d)", "T$1:$2:$3")
+                .replaceFirst("(?i)T(\\d\\d)(\\d\\d)", "T$1:$2")
+                .replaceFirst("(:\\d\\d),(\\d)", "$1.$2")
                 .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
         return time(iso, DateTimeFormatter.ISO_OFFSET_DATE_TIME)
                 .or(() -> time(iso + "Z", DateTimeFormatter.ISO_OFFSET_DATE_TIME))
