@@ -7,6 +7,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -275,6 +276,10 @@ public final class AwsErrors {
         }
         if (root instanceof XMLStreamException) {
             return FOREIGN + "incomplete or invalid XML";
+        }
+        Optional<String> trustStore = CertificateProblems.explainTrustStore(String.valueOf(root.getMessage()));
+        if (trustStore.isPresent()) {
+            return trustStore.get();
         }
         if (root instanceof CertPathBuilderException) {
             return "its certificate is not signed by a CA in the Java trust store (" + root.getMessage() + ")";
