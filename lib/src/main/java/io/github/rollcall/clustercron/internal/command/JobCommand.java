@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class JobCommand {
     /** What to do about a {@link #doubt}. */
-    public static final String REMEDY = "put it in quotes if that is intended, or else write sh -c 'COMMAND'";
+    public static final String REMEDY = "put it in single quotes if that is intended, or else write sh -c 'COMMAND'";
 
     private static final String VARIABLE = "CLUSTERCRON_COMMAND";
 

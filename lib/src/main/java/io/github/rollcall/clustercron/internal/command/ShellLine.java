@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,6 +31,10 @@ final class ShellLine {
 
     private static final Pattern OPTION_BEFORE = Pattern.compile("\\s-\\S++\\s*+\\S*+$|\\s-$");
     private static final Pattern END_OF_EXEC = Pattern.compile("(\\s-(?:exec|ok)(?:dir)?\\s[^;]*\\s);(?!\\S)");
+
+    private static final Pattern URL_QUERY = Pattern.compile("://[^\\s;|<>?]*+\\?[^\\s;|<>]*+");
+    private static final Pattern QUOTED_SUBSTITUTION = Pattern.compile("(?s)\".*?(?<!\\\\)(\\$\\(|`).*");
+    private static final Pattern SCRIPT_OPTION_BEFORE = Pattern.compile("\\s-[a-z]*c\\s++$");
 
     /** These words precede a command. */
     private static final Set<String> KEYWORDS =
@@ -68,12 +73,23 @@ final class ShellLine {
     /** The text, in which each character that is certainly an argument is replaced by an underscore. */
     private final String bare;
 
+    /** The text, with a backslash before each unquoted operator that is an argument. systemd removes those of the user. */
+    private final String escaped;
+
     ShellLine(String text, SearchPath path) {
         this.text = text;
         this.path = path;
         String unquoted = QUOTED.matcher(text)
                 .replaceAll(quoted -> "_".repeat(quoted.group().length()));
-        this.bare = END_OF_EXEC.matcher(unquoted).replaceAll("$1_");
+        String withUrls = URL_QUERY
+                .matcher(unquoted)
+                .replaceAll(query -> Matcher.quoteReplacement(query.group().replaceAll("(?<!&)&(?=\\w)", "_")));
+        this.bare = END_OF_EXEC.matcher(withUrls).replaceAll("$1_");
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            line.append(bare.charAt(i) == unquoted.charAt(i) ? "" : "\\").append(text.charAt(i));
+        }
+        this.escaped = line.toString();
     }
 
     /** Returns the first piece of text that only a shell can interpret. */
@@ -100,15 +116,33 @@ final class ShellLine {
 
     /** Returns the first piece of text that a shell would interpret, but that can also be an argument. */
     Optional<String> doubtfulSyntax() {
-        return DOUBTFUL.matcher(bare).results().map(MatchResult::group).findFirst();
+        return DOUBTFUL.matcher(bare)
+                .results()
+                .map(MatchResult::group)
+                .findFirst()
+                .or(this::quotedSubstitution);
+    }
+
+    /** Finds {@code "$(...)"}, which cron would expand, unless it is the script of {@code sh -c}. */
+    private Optional<String> quotedSubstitution() {
+        return QUOTED.matcher(text)
+                .results()
+                .filter(quoted -> !SCRIPT_OPTION_BEFORE
+                        .matcher(bare)
+                        .region(0, quoted.start())
+                        .find())
+                .flatMap(quoted ->
+                        QUOTED_SUBSTITUTION.matcher(quoted.group()).results().filter(match -> match.start() == 0))
+                .map(match -> match.group(1))
+                .findFirst();
     }
 
     /** Returns the command that lets a shell run this line. */
     List<String> inShell() {
         // The job must stay in the foreground, or its result would be unknown.
         String line = bare.matches("(?s).*[^&]&")
-                ? text.substring(0, text.length() - 1).strip()
-                : text;
+                ? escaped.substring(0, escaped.length() - 1).strip()
+                : escaped;
         // A single command replaces the shell, so that its own exit code counts after a signal.
         boolean isSingle = commands().size() == 1
                 && programs().size() == 1

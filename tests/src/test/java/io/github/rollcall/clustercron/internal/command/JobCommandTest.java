@@ -74,6 +74,19 @@ class JobCommandTest {
         assertThat(ofTimer(line).words()).containsExactly("/bin/sh", "-c", "exec " + line);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            value = {
+                "fetch http://h/?a=1&b=2&c >/dev/null # exec fetch http://h/?a=1\\&b=2\\&c >/dev/null",
+                "fetch http://h/?a=1&b=2&&cat x # fetch http://h/?a=1\\&b=2&&cat x",
+                "find /tmp -exec rm {} ; && upload # find /tmp -exec rm {} \\; && upload",
+                "find /tmp -exec rm {} \\; && upload # find /tmp -exec rm {} \\; && upload"
+            })
+    void anArgumentAlsoStaysAnArgumentInAShell(String line, String script) {
+        assertThat(ofTimer(line).words()).containsExactly("/bin/sh", "-c", script);
+    }
+
     @Test
     void noLineRunsInTheBackground() {
         assertThat(ofTimer("report &>/dev/null").words()).containsExactly("/bin/bash", "-c", "exec report &>/dev/null");
@@ -94,6 +107,7 @@ class JobCommandTest {
                 "sudo -u app /usr/bin/ssh db dump | gzip > /x",
                 "curl http://h/?a=1&test=2&cat",
                 "notify --channel #ops",
+                "report '\"$(text)\"'",
                 "date +%F"
             })
     void anArgumentStaysAnArgument(String line) {
@@ -118,6 +132,7 @@ class JobCommandTest {
                 "report # nightly",
                 "report $HOME",
                 "report ~/x",
+                "report --name \"$(date +%F).sql\"",
                 "dump &&"
             })
     void whatCanBeAnArgumentStaysOneAndIsReported(String line) {
