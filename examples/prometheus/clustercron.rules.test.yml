@@ -33,6 +33,23 @@ tests:
               runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
   - interval: 1m
     input_series:
+      - {series: 'rollcall_cron_state{cron_job="sync",state="lost"}', values: "0x60"}
+      - {series: 'rollcall_cron_last_lost_run_timestamp_seconds{cron_job="sync"}', values: "_x5 180x44 2880x10"}
+      - {series: 'rollcall_cron_last_lost_run_timestamp_seconds{cron_job="stopped"}', values: "_x5 180x55"}
+      - {series: 'rollcall_cron_state{cron_job="stopped",state="paused"}', values: "1x60"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RollcallCronJobLost, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RollcallCronJobLost
+        exp_alerts: &lost
+          - exp_labels: {severity: page, cron_job: sync}
+            exp_annotations:
+              summary: "The node that ran sync did not report a result"
+              runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
+      - {eval_time: 40m, alertname: RollcallCronJobLost, exp_alerts: []}
+      - {eval_time: 52m, alertname: RollcallCronJobLost, exp_alerts: *lost}
+  - interval: 1m
+    input_series:
       - {series: 'rollcall_cron_overdue{cron_job="report"}', values: "0 1 1 1"}
     alert_rule_test:
       - {eval_time: 2m, alertname: RollcallCronJobOverdue, exp_alerts: []}

@@ -11,7 +11,15 @@ groups:
           summary: "The last run of {{ $labels.cron_job }} exited with {{ $value }}"
           runbook: "clustercron history JOB shows the node, and the output if the job has --keep-output."
       - alert: RollcallCronJobLost
-        expr: max by (cron_job) (rollcall_cron_state{state="lost"}) == 1
+        # A frequent job starts again before its dead run counts as lost. The second part reports such a run for 30 minutes.
+        expr: >-
+          max by (cron_job) (rollcall_cron_state{state="lost"}) == 1
+          or (
+            max by (cron_job) (rollcall_cron_last_lost_run_timestamp_seconds)
+            unless max by (cron_job) (rollcall_cron_last_lost_run_timestamp_seconds)
+              <= max by (cron_job) (max_over_time(rollcall_cron_last_lost_run_timestamp_seconds[1d] offset 30m))
+            unless on (cron_job) rollcall_cron_state{state="paused"} == 1
+          )
         labels: {severity: page}
         annotations:
           summary: "The node that ran {{ $labels.cron_job }} did not report a result"

@@ -68,7 +68,10 @@ final class CronJob {
     JobPlan plan(Optional<Slot> current) {
         Expectation expectation = options.expectEvery == null ? new Expectation.Unchanged() : options.expectEvery;
         Recording recording = new Recording(expectation, historyRetention());
-        return new JobPlan(name(), current, options.noOverlap, recording);
+        Optional<String> digest = options.command().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Digests.of(String.join("\0", options.command()), 12));
+        return new JobPlan(name(), current, options.noOverlap, recording, digest);
     }
 
     /** Returns the job's name. The default contains only a digest of the arguments, because they may be secret. */

@@ -117,6 +117,20 @@ abstract class StoreContract {
     }
 
     @Test
+    void aChangedSlotDoesNotRepeatTheSameCommand() {
+        assertThat(job(ONCE, "true").exit()).isZero();
+        assertThat(job("--job report", "exit 5").exit()).as("a run by hand").isEqualTo(5);
+
+        assertThat(job("--job report --slot 438001h", "true").exit()).isEqualTo(1);
+        assertThat(job(ONCE + " --time-zone Asia/Tokyo", "true").exit()).isEqualTo(1);
+        assertThat(store().job("report").status().orElseThrow().runs()).hasSize(2);
+
+        assertThat(job("--job report --slot 438002h", "exit 7").exit())
+                .as("another command that shares the name")
+                .isEqualTo(7);
+    }
+
+    @Test
     void aRunThatTimedOutCountsAsTheGivenExitCode() {
         String options = "--job report --timeout-exit-code 124 --timeout ";
         assertThat(job(options + "1h", "true").exit()).isZero();

@@ -10,6 +10,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
 import io.github.rollcall.clustercron.internal.history.Expectation;
+import io.github.rollcall.clustercron.internal.history.JobMetrics;
 import io.github.rollcall.clustercron.internal.history.JobState;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.RunResult;
@@ -195,6 +196,29 @@ class StoreRulesTest {
             time.sleep(ofMinutes(2));
 
             assertThat(state()).isEqualTo(JobState.LOST);
+        }
+
+        @Test
+        void aLostRunIsReportedAfterLaterRunsHaveSucceeded() {
+            String metric = "rollcall_cron_last_lost_run_timestamp_seconds{";
+            start("1m", ofMinutes(3));
+            time.sleep(ofMinutes(1));
+            long started = clock.instant().getEpochSecond();
+            Simulation.Host node = start("1m", ofMinutes(30));
+            run(time.host(), "i-2", null, Turn.NOW, mayRetry -> SUCCESS);
+            time.sleep(ofMinutes(5));
+            assertThat(metrics()).as("one run has ended, and one is alive").doesNotContain(metric);
+
+            node.kill();
+            time.sleep(ofMinutes(2));
+            run(time.host(), "i-2", null, Turn.NOW, mayRetry -> SUCCESS);
+
+            assertThat(state()).isEqualTo(JobState.OK);
+            assertThat(metrics()).contains(metric + "cron_job=\"report\"} " + started);
+        }
+
+        private String metrics() {
+            return JobMetrics.of(store.jobs().found(), clock.instant());
         }
 
         @Test

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class EtcdRecorder implements JobStore.Recorder {
     private final Recording recording;
     private final Heartbeat heartbeat;
     private final Log log = Log.of("history");
+    /** Returns the status for the next write, which is conditional and fails if the status is outdated. */
+    private Supplier<Optional<EtcdEntry>> nextStatus = this::fetchStatus;
+
     private boolean isStartRecorded;
 
     EtcdRecorder(EtcdConnection etcd, RunIdentity run, Instant start, Recording recording, Heartbeat heartbeat) {
@@ -49,6 +53,17 @@ final class EtcdRecorder implements JobStore.Recorder {
     @Override
     public Heartbeat heartbeat() {
         return heartbeat;
+    }
+
+    @Override
+    public Optional<JobStatus> readStatus() {
+        Optional<EtcdEntry> stored = fetchStatus();
+        nextStatus = () -> stored;
+        return stored.flatMap(entry -> StoredJson.tryRead(entry.value(), JobStatus.class));
+    }
+
+    private Optional<EtcdEntry> fetchStatus() {
+        return etcd.get(keys.status());
     }
 
     /** A reader must never find a started run without its leased key, because it would report the run as lost. */
@@ -73,7 +88,8 @@ final class EtcdRecorder implements JobStore.Recorder {
     /** Updates the status and the history in one transaction. It is safe to repeat after a lost response. */
     private void write(RunRecord run) {
         for (int attempt = 0; attempt < ATTEMPTS_ON_CONFLICT; attempt++) {
-            Optional<EtcdEntry> stored = etcd.get(keys.status());
+            Optional<EtcdEntry> stored = nextStatus.get();
+            nextStatus = this::fetchStatus;
             boolean wasForgotten =
                     isStartRecorded && stored.isEmpty() && recording.retention().isEmpty();
             if (wasForgotten || tryWrite(run, stored)) {
@@ -92,7 +108,7 @@ final class EtcdRecorder implements JobStore.Recorder {
         JobStatus before = readable.orElseGet(() -> JobStatus.before(run));
         // A run that outlasted a whole history of newer runs is not added again.
         JobStatus added = isStartRecorded && readable.isPresent() ? before : before.withStart(run);
-        JobStatus updated = added.withEnd(run).with(recording.expectation());
+        JobStatus updated = recording.applyTo(added, run);
         Expiry expiry = expiry(stored, updated);
         JobStatus after = updated.withRenewal(expiry.renewAt());
 

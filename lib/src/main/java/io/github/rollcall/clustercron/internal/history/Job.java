@@ -23,6 +23,14 @@ public record Job(String name, Optional<JobStatus> status, boolean isPaused, Set
         return status.map(JobStatus::latest);
     }
 
+    /** Returns the newest lost run in the history. A frequent job can start again before that run counts as lost. */
+    public Optional<RunRecord> lastLostRun() {
+        return status.stream()
+                .flatMap(JobStatus::withoutEnd)
+                .filter(run -> stateOf(run) == JobState.LOST)
+                .reduce((older, newer) -> newer);
+    }
+
     /** Returns true if the job is overdue, whatever the result of its latest run is. A paused job is never overdue. */
     boolean isOverdue(Instant now) {
         return !isPaused() && status.filter(s -> s.isOverdue(now)).isPresent();

@@ -33,6 +33,10 @@ public final class JobMetrics {
         metrics.gauge("last_success_timestamp_seconds", "When a run last exited with 0.", job -> job.status()
                 .map(JobStatus::lastSuccess)
                 .map(JobMetrics::timestamp));
+        metrics.gauge(
+                "last_lost_run_timestamp_seconds",
+                "When the newest lost run in the history started.",
+                job -> job.lastLostRun().map(run -> timestamp(run.started())));
         metrics.gauge("last_exit_code", "The exit code of the run that ended last.", job -> job.status()
                 .map(JobStatus::lastExit));
         metrics.gauge("last_duration_seconds", "The duration of the last run, if it has ended.", job -> job.latest()

@@ -54,6 +54,7 @@ public final class JobReport {
             row.addProperty("state", job.state(now).label());
             row.addProperty("overdue", job.isOverdue(now));
             row.add("lastRun", job.latest().map(run -> json(job, run)).orElse(null));
+            row.add("lastLostRun", job.lastLostRun().map(run -> json(job, run)).orElse(null));
             row.addProperty(
                     "lastSuccess",
                     status.map(JobStatus::lastSuccess).map(Instant::toString).orElse(null));

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Converts the records that clustercron keeps in a store to and from JSON. Unknown fields are ignored. Times are in ISO 8601. */
@@ -38,6 +39,15 @@ public final class StoredJson {
             return Objects.requireNonNull(GSON.fromJson(value, type));
         } catch (RuntimeException e) {
             throw new RollcallException(ExitCode.DATA, "the value of " + place + " is malformed", e);
+        }
+    }
+
+    /** Parses a stored value, or returns empty if the value is not such a record. */
+    public static <T extends Record> Optional<T> tryRead(String value, Class<T> type) {
+        try {
+            return Optional.of(read("a record", value, type));
+        } catch (RollcallException malformed) {
+            return Optional.empty();
         }
     }
 

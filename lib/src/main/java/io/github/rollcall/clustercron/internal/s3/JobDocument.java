@@ -56,7 +56,7 @@ record JobDocument(JobStatus status, List<RunEntry> entries, @Nullable Instant e
 
     /** Records the current state of a run. */
     JobDocument with(RunEntry entry, Recording recording, Instant now) {
-        JobStatus after = status.withEnd(entry.run()).with(recording.expectation());
+        JobStatus after = recording.applyTo(status, entry.run());
         Map<String, RunEntry> byId = new HashMap<>();
         entries.forEach(known -> byId.put(known.id(), known));
         byId.put(entry.id(), entry);

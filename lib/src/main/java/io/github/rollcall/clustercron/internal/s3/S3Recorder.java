@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron.internal.s3;
 
 import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.clustercron.internal.history.JobStatus;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.history.StoredJson;
@@ -19,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,8 +46,8 @@ final class S3Recorder implements JobStore.Recorder {
     /** The runs that have left the history, and whose output must be deleted. */
     private final Set<String> dropped = new HashSet<>();
 
-    /** The document as this run wrote it. It saves a read, because the next write is conditional and fails if it is outdated. */
-    private Optional<S3Bucket.Text> written = Optional.empty();
+    /** Returns the document for the next write. A known version saves a read, because the write fails if it is outdated. */
+    private Supplier<Optional<S3Bucket.Text>> nextDocument = this::fetchDocument;
 
     private Instant lostAt;
     private boolean isStartRecorded;
@@ -72,6 +74,18 @@ final class S3Recorder implements JobStore.Recorder {
     @Override
     public Heartbeat heartbeat() {
         return HEARTBEAT;
+    }
+
+    @Override
+    public Optional<JobStatus> readStatus() {
+        Optional<S3Bucket.Text> stored = fetchDocument();
+        nextDocument = () -> stored;
+        return stored.flatMap(document -> StoredJson.tryRead(document.text(), JobDocument.class))
+                .map(JobDocument::status);
+    }
+
+    private Optional<S3Bucket.Text> fetchDocument() {
+        return objects.read(key);
     }
 
     @Override
@@ -104,8 +118,8 @@ final class S3Recorder implements JobStore.Recorder {
     /** Updates the job's document. Returns false if the history does not list the run afterwards. */
     private boolean write(RunEntry entry) {
         for (int attempt = 0; attempt < ATTEMPTS_ON_CONFLICT; attempt++) {
-            Optional<S3Bucket.Text> stored = written.or(() -> objects.read(key));
-            written = Optional.empty();
+            Optional<S3Bucket.Text> stored = nextDocument.get();
+            nextDocument = this::fetchDocument;
             if (isStartRecorded && stored.isEmpty()) {
                 // The job was forgotten during the run.
                 return false;
@@ -124,8 +138,9 @@ final class S3Recorder implements JobStore.Recorder {
                     .forEach(old -> dropped.add(old.id()));
             isFirstRunOfDay |=
                     readable.isEmpty() || !dayOf(before.status().latest()).equals(dayOf(started));
-            written = objects.update(key, StoredJson.write(after), stored);
+            Optional<S3Bucket.Text> written = objects.update(key, StoredJson.write(after), stored);
             if (written.isPresent()) {
+                nextDocument = () -> written;
                 return after.entry(entry.id()).isPresent();
             }
         }

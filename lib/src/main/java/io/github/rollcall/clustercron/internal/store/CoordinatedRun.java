@@ -1,6 +1,8 @@
 package io.github.rollcall.clustercron.internal.store;
 
+import io.github.rollcall.clustercron.internal.history.JobStatus;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.history.SlotRun;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.ExitCode;
@@ -43,6 +45,7 @@ public final class CoordinatedRun {
     private final Timeline timeline;
     private final Log log = Log.of("clustercron");
     private Access access = Access.ALLOWED;
+    private Optional<RunReporter> reporter = Optional.empty();
 
     public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown, Timeline timeline) {
         this.timeline = timeline;
@@ -74,7 +77,6 @@ public final class CoordinatedRun {
         if (!isAdmitted) {
             return Optional.empty();
         }
-        Optional<RunReporter> reporter = access == Access.ALLOWED ? Optional.of(reporter()) : Optional.empty();
         reporter.ifPresent(RunReporter::started);
         Supplier<RunResult> attempts = () -> command.apply(this::mayRetry);
         RunResult result = claim.map(c -> c.run(attempts)).orElseGet(attempts);
@@ -87,9 +89,38 @@ public final class CoordinatedRun {
         return Optional.of(result);
     }
 
-    private RunReporter reporter() {
+    /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */
+    private boolean openHistory() {
+        if (access == Access.SLOTS_ONLY) {
+            return true;
+        }
         Instant start = timeline.instant().truncatedTo(ChronoUnit.MILLIS);
-        return new RunReporter(store.recorder(identity, start, plan.slot(), plan.recording()), timeline);
+        Recording recording = plan.recordingAt(start);
+        JobStore.Recorder recorder = store.recorder(identity, start, plan.slot(), recording);
+        reporter = Optional.of(new RunReporter(recorder, timeline));
+        Optional<SlotRun> repeated =
+                recording.slotRun().flatMap(run -> lastSlotRun(recorder).filter(run::repeats));
+        repeated.ifPresent(earlier -> {
+            // The claim stays, so that the job does not run in this slot after the earlier slot has ended.
+            claim.ifPresent(SlotClaim::keep);
+            log.warn(
+                    "not run: the command has already run in this slot with another --slot or --time-zone",
+                    "job",
+                    identity.job(),
+                    "started",
+                    earlier.started());
+        });
+        return repeated.isEmpty();
+    }
+
+    /** The store has confirmed the claim, so a history that cannot be read does not prevent the run. */
+    private Optional<SlotRun> lastSlotRun(JobStore.Recorder recorder) {
+        try {
+            return recorder.readStatus().map(JobStatus::lastSlotRun);
+        } catch (RollcallException e) {
+            log.warn("could not read the job's last run: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
@@ -103,6 +134,7 @@ public final class CoordinatedRun {
                 && !isPaused(retry())
                 && lock.map(l -> retry().get(l::acquire)).orElse(true)
                 && claim.map(SlotClaim::claim).orElse(true)
+                && openHistory()
                 && holdsLock()
                 && !shutdown.isRequested();
     }

@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron.internal.store;
 
 import io.github.rollcall.clustercron.internal.history.Job;
+import io.github.rollcall.clustercron.internal.history.JobStatus;
 import io.github.rollcall.clustercron.internal.history.RunIdentity;
 import io.github.rollcall.clustercron.internal.history.RunRecord;
 import io.github.rollcall.clustercron.internal.run.RunResult;
@@ -108,6 +109,9 @@ public interface JobStore {
     interface Recorder {
         /** Returns how often a run confirms that it is alive. */
         Heartbeat heartbeat();
+
+        /** Reads the job's status, or returns empty if it is missing or malformed. The next write needs no read of its own. */
+        Optional<JobStatus> readStatus();
 
         /** Records the start unless it is recorded, and lets the run count as alive for {@link Heartbeat#lostAfter}. */
         void confirmAlive();

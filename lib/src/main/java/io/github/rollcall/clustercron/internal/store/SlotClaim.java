@@ -85,6 +85,11 @@ public final class SlotClaim {
         return other.isEmpty();
     }
 
+    /** Leaves the claimed slot taken although this run does not start the command. */
+    void keep() {
+        isReleasable = false;
+    }
+
     /** Runs the command in the claimed slot. The slot can be released afterwards only if the command did not start. */
     public RunResult run(Supplier<RunResult> command) {
         // If the JVM throws an Error, the command may have started, so the slot must stay taken.
