@@ -195,8 +195,12 @@ final class ClusterJoiner implements AutoCloseable {
             return Optional.empty();
         }
         age.check();
-        long revision = restorer.commit(view, decision);
-        origins.recordRestore(view, decision, revision);
+        if (shutdown.isRequested()) {
+            throw stopped();
+        }
+        // A node with data restarts without the store, so the record must be written before the data is in place.
+        origins.recordRestore(view, decision, restorer.revision(decision));
+        restorer.commit(view, decision);
         return Optional.of(environment);
     }
 

@@ -167,11 +167,13 @@ final class Restorer implements AutoCloseable {
                 cause);
     }
 
-    /** Moves the staged data into place, and returns its revision. From then on this node is a member with data. */
-    long commit(ClusterView view, Decision.Restore restore) {
-        if (shutdown.isRequested()) {
-            throw ClusterJoiner.stopped();
-        }
+    /** Returns the revision at which the staged data starts. */
+    long revision(Decision.Restore restore) {
+        return staged.orElseThrow().data().revision() + restore.origin().bump();
+    }
+
+    /** Moves the staged data into place. From then on this node is a member with data. */
+    void commit(ClusterView view, Decision.Restore restore) {
         Backup backup = restore.origin().backup();
         DatabaseSummary data = staged.orElseThrow().data();
         try {
@@ -191,7 +193,6 @@ final class Restorer implements AutoCloseable {
         data.alarms().stream().map(DatabaseSummary.Alarm::type).distinct().forEach(alarm -> Log.of(view.id())
                 .warn("the backup contains a " + alarm + " alarm, so the restored cluster rejects writes; when it has"
                         + " started, " + remedy(alarm)));
-        return data.revision() + bump;
     }
 
     private static String remedy(String alarm) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -246,6 +247,28 @@ class RestoreHistoryTest {
 
         node.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE);
         lab.assertEveryMemberHas("/data/a");
+    }
+
+    /** A node with data restarts without the store, so a founder that is killed after the rename would never record its restore. */
+    @Test
+    void aRestoreIsRecordedBeforeTheNodeHasData() {
+        String good = lab.writeAndBackUp("/data/good");
+        Node node = lab.loseEverything(1).get(0);
+        List<Boolean> hadData = new CopyOnWriteArrayList<>();
+
+        try (IamProxy s3 = IamProxy.before(Moto.shared().url())) {
+            s3.answer("s3:PutObject", request -> {
+                hadData.add(Files.exists(node.dataDir.resolve("member")));
+                return IamProxy.Response.error(403, "AccessDenied", "Access Denied");
+            });
+            Run run = lab.tool(node, "--restore", good)
+                    .env("AWS_ENDPOINT_URL_S3", s3.url().toString())
+                    .run();
+            assertExit(run, 0, "restore done");
+        }
+
+        assertThat(hadData).containsOnly(false);
+        assertThat(node.dataDir.resolve("member")).isDirectory();
     }
 
     @ParameterizedTest
