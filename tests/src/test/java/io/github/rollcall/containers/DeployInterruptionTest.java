@@ -63,7 +63,7 @@ class DeployInterruptionTest {
     }
 
     @Test
-    void aSecondRunThatFailsBringsBackTheReplicasThatTheFirstRunWithdrew() throws IOException {
+    void aFailedSecondRunBringsBackTheWithdrawnReplicas() throws IOException {
         Path world = world(0);
         for (var file : Map.of(
                         "c001",

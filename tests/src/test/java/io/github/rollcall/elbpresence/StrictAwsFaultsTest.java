@@ -164,7 +164,7 @@ class StrictAwsFaultsTest {
     }
 
     @Test
-    void aDeregistrationIsRetriedBeyondTheStopTimeoutWhileANoticeApplies() {
+    void underANoticeADeregistrationOutlastsTheStopTimeout() {
         String log = InProcess.logOf(() -> {
             inService("--target-group api --leave-on scale-in");
             aws.throttle(DEREGISTER, ofMinutes(10));

@@ -191,7 +191,7 @@ class HistoryTest {
     }
 
     @Test
-    void anUnreadableRecordMattersOnlyIfItsHistoryIsTheNewestAndHasNoBackup() {
+    void onlyTheUnreadableRecordOfANewestEmptyHistoryMatters() {
         Backup first = backUp("prod", 1, 5);
         restore("prod", 2, first);
         restore("prod", 3, first);
