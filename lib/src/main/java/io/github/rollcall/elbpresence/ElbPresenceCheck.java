@@ -24,9 +24,11 @@ import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
 import io.github.rollcall.process.internal.check.CommandCheck;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs {@code elb-presence --check}. Call one of the methods that return an exit code. */
@@ -100,7 +102,7 @@ public final class ElbPresenceCheck {
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> instance = MetadataChecks.instance(list, identity);
             Fact<AwsClients> account = AwsChecks.accountFor(list, aws, instance);
-            Fact<Set<String>> found = list.find(
+            Fact<Map<String, InstanceIdentity>> found = list.find(
                     "search",
                     instance.after(new TargetChecks(list, account).listing()),
                     this::search,
@@ -108,29 +110,31 @@ public final class ElbPresenceCheck {
                             ? Finding.warning(
                                     "the instance is in no load balancer, so deregistering was not tested",
                                     "repeat the check while it is registered")
-                            : Finding.ok("the instance is in " + String.join(", ", labels)));
+                            : Finding.ok("the instance is in " + String.join(", ", labels.keySet())));
             list.group("targets", found, (group, labels) -> {
                 TargetChecks targets = new TargetChecks(group, account);
-                for (String label : labels) {
+                for (String label : labels.keySet()) {
                     String name = label.substring(label.indexOf('/') + 1);
                     check(
                             label.startsWith("elb/")
                                     ? targets.classic(label, Optional.empty(), name)
                                     : targets.targetGroup(label, Optional.empty(), Ref.parse(name)),
-                            instance);
+                            Fact.of(Objects.requireNonNull(labels.get(label))));
                 }
             });
             checkLifecycle(list, account, instance);
         });
     }
 
-    private Set<String> search(InstanceIdentity instance) {
-        Set<String> labels = new TreeSet<>();
+    /** Returns the label of each target that has the instance, and the instance with its address in that target. */
+    private Map<String, InstanceIdentity> search(InstanceIdentity instance) {
+        Map<String, InstanceIdentity> labels = new TreeMap<>();
         MembershipSearch search =
                 new MembershipSearch(aws, () -> instance, () -> ownMetadata().flatMap(InstanceVpc::read));
-        search.resume((label, loadBalancer) -> labels.add(label));
         if (mode == Mode.DEREGISTER_ONLY) {
-            search.checkAddressIsNotNeeded();
+            search.resumeWithAddressLookup(found -> labels.put(found.label(), found.instance()));
+        } else {
+            search.resume((label, loadBalancer) -> labels.put(label, instance));
         }
         return labels;
     }

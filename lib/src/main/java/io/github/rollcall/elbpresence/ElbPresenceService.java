@@ -132,7 +132,7 @@ public final class ElbPresenceService {
      */
     public int dryRunDeregistration() {
         System.out.println("would deregister from all of these:");
-        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.FAIL);
+        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.LOOK_UP);
     }
 
     /**

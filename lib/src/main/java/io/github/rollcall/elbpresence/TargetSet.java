@@ -36,7 +36,7 @@ final class TargetSet {
     private final Timeline timeline;
     private final ChangeHistory changes = new ChangeHistory();
     private final OtherPorts otherPorts = new OtherPorts();
-    private final Map<String, Target> byLabel = new LinkedHashMap<>();
+    private final Map<String, Target> byKey = new LinkedHashMap<>();
     private Optional<MembershipSearch> search = Optional.empty();
 
     TargetSet(AwsClients aws, Supplier<InstanceIdentity> identity, Timeline timeline) {
@@ -54,7 +54,7 @@ final class TargetSet {
     }
 
     private Target add(String label, Supplier<LoadBalancer> finder) {
-        return byLabel.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
+        return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
     }
 
     void addEverywhere(Supplier<Optional<String>> vpc) {
@@ -62,7 +62,7 @@ final class TargetSet {
     }
 
     List<Target> all() {
-        return List.copyOf(byLabel.values());
+        return List.copyOf(byKey.values());
     }
 
     OtherPorts otherPorts() {
@@ -76,7 +76,7 @@ final class TargetSet {
     /** Runs an action for each target on its own thread, and returns the highest exit code. */
     int forEach(ToIntFunction<Target> action) {
         TargetTasks tasks = new TargetTasks(timeline);
-        byLabel.values().forEach(target -> tasks.start(target, () -> action.applyAsInt(target)));
+        byKey.values().forEach(target -> tasks.start(target, () -> action.applyAsInt(target)));
         return tasks.worstExitCode();
     }
 
@@ -91,7 +91,7 @@ final class TargetSet {
     /** What a search does if groups of type {@code ip} may have the instance, and its address is unknown. */
     enum WithoutAddress {
         WARN,
-        FAIL
+        LOOK_UP
     }
 
     /** Adds the targets that the search finds, and returns its exit code. A transient failure is retried for the given time. */
@@ -114,24 +114,34 @@ final class TargetSet {
     }
 
     private LeaveOutcome resume(MembershipSearch everywhere, WithoutAddress withoutAddress, Consumer<Target> found) {
-        everywhere.resume((label, loadBalancer) -> {
-            if (!byLabel.containsKey(label)) {
-                Target target = add(label, () -> loadBalancer);
-                target.noteFound();
-                found.accept(target);
-            }
-        });
         InstanceIdentity instance = identity.get();
-        if (withoutAddress == WithoutAddress.FAIL) {
-            everywhere.checkAddressIsNotNeeded();
-        } else if (instance.privateIp() == null && instance.ipv6() == null) {
+        if (withoutAddress == WithoutAddress.LOOK_UP) {
+            everywhere.resumeWithAddressLookup(result -> addFound(result, found));
+        } else {
+            everywhere.resume((label, loadBalancer) ->
+                    addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
+        }
+        if (withoutAddress == WithoutAddress.WARN && instance.privateIp() == null && instance.ipv6() == null) {
             log.warn("target groups of type ip were not searched because the instance's address is unknown;"
                     + " add --private-ip");
         }
-        if (byLabel.isEmpty()) {
+        if (byKey.isEmpty()) {
             log.info("the instance is in no load balancer or target group of this region");
         }
         return new LeaveOutcome.NeverRegistered();
+    }
+
+    private void addFound(MembershipSearch.Found result, Consumer<Target> found) {
+        // One target group can have several addresses of the instance on the same port.
+        String key = result.instance().equals(identity.get())
+                ? result.label()
+                : result.label() + " " + result.instance().privateIp();
+        if (!byKey.containsKey(key)) {
+            Target target = new Target(result.label(), result::loadBalancer, result::instance, changes, timeline);
+            byKey.put(key, target);
+            target.noteFound();
+            found.accept(target);
+        }
     }
 
     private void logIncomplete(RollcallException cause) {
@@ -151,7 +161,7 @@ final class TargetSet {
         @Override
         public LeaveOutcome withdraw(Period period, Occasion occasion) {
             try {
-                return resume(everywhere, WithoutAddress.FAIL, found);
+                return resume(everywhere, WithoutAddress.LOOK_UP, found);
             } catch (RollcallException e) {
                 if (e.isTransient()) {
                     throw e;

@@ -2,6 +2,7 @@ package io.github.rollcall.loadbalancer;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.access.InstanceAddresses;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
@@ -36,12 +38,25 @@ public final class MembershipSearch {
     /** More concurrent calls would be throttled. */
     private static final int CONCURRENT_CALLS = 4;
 
+    /**
+     * A registration that the search has found.
+     *
+     * @param label {@code elb/NAME} or {@code tg/NAME:PORT}; several addresses of the instance can have the same label
+     * @param instance the instance, with the address under which it is registered there
+     */
+    public record Found(String label, LoadBalancer loadBalancer, InstanceIdentity instance) {}
+
     /** A registration in a target group. An address inside the group's VPC means this instance only in its own VPC. */
-    private record Match(TargetGroup group, int port, Scope scope) {}
+    private record Match(TargetGroup group, String memberId, int port, Scope scope) {}
 
     private enum Scope {
         ANY_VPC,
         VPC_OF_GROUP
+    }
+
+    private enum SkippedGroups {
+        IGNORE,
+        LOOK_UP_ADDRESSES
     }
 
     private final AwsClients aws;
@@ -50,6 +65,7 @@ public final class MembershipSearch {
     private final Set<String> otherAddresses = new HashSet<>();
     private final Set<String> searchedGroups = new HashSet<>();
     private List<TargetGroup> skippedGroups = List.of();
+    private Optional<Map<String, Set<String>>> addressesByVpc = Optional.empty();
     private final List<Match> addressMatches = new ArrayList<>();
 
     /**
@@ -77,11 +93,29 @@ public final class MembershipSearch {
      * @throws RollcallException if the search is incomplete; the exception is transient if resuming can find more
      */
     public void resume(BiConsumer<String, LoadBalancer> found) {
+        search(result -> found.accept(result.label(), result.loadBalancer()), SkippedGroups.IGNORE);
+    }
+
+    /**
+     * Searches like {@link #resume}, which skips the target groups of type {@code ip} if no address is known. If such a group has a
+     * member, this method looks up the instance's addresses with {@code ec2:DescribeInstances} and searches for them too.
+     *
+     * @throws RollcallException if the search is incomplete, which includes a failed lookup
+     */
+    public void resumeWithAddressLookup(Consumer<Found> found) {
+        search(found, SkippedGroups.LOOK_UP_ADDRESSES);
+    }
+
+    private void search(Consumer<Found> found, SkippedGroups skipped) {
         InstanceIdentity instance = identity.get();
         List<RollcallException> failures = new ArrayList<>();
         attempt(() -> searchClassic(instance, found), failures);
         List<RollcallException> groupFailures = new ArrayList<>();
         attempt(() -> searchGroups(instance, found, groupFailures), groupFailures);
+        // The lookup comes last, so that an unreachable EC2 does not delay the results that need no address.
+        if (skipped == SkippedGroups.LOOK_UP_ADDRESSES) {
+            attempt(() -> searchSkippedGroups(instance, found, groupFailures), groupFailures);
+        }
         attempt(() -> reportAddresses(found, groupFailures), failures);
         failures.addAll(groupFailures);
         Optional<RollcallException> failure =
@@ -91,20 +125,34 @@ public final class MembershipSearch {
         }
     }
 
-    /**
-     * Checks that the last search was complete although the instance's address may be unknown. Without an address, a search
-     * skips the target groups of type {@code ip}. This needs one call per skipped group, up to the first that has a member.
-     *
-     * @throws RollcallException if such a group has a member or cannot be read
-     */
-    public void checkAddressIsNotNeeded() {
+    private void searchSkippedGroups(
+            InstanceIdentity instance, Consumer<Found> found, List<RollcallException> failures) {
+        if (addressesByVpc.isPresent()) {
+            return;
+        }
         for (TargetGroup group : skippedGroups) {
             if (!members(group, TargetGroupClient.of(client(), group, null)).isEmpty()) {
-                throw new RollcallException(
-                        ExitCode.CONFIG,
-                        "target group " + group.targetGroupName() + " is of type ip, and the instance's address is"
-                                + " unknown; add --private-ip");
+                Map<String, Set<String>> addresses = lookUpAddresses(instance, group);
+                addressesByVpc = Optional.of(addresses);
+                addresses.values().forEach(otherAddresses::addAll);
+                searchGroups(instance, found, failures);
+                return;
             }
+        }
+    }
+
+    private Map<String, Set<String>> lookUpAddresses(InstanceIdentity instance, TargetGroup group) {
+        try {
+            return InstanceAddresses.byVpc(aws, instance.id());
+        } catch (RollcallException e) {
+            throw RollcallException.withRemedy(
+                    e.isTransient() ? e.exit() : ExitCode.CONFIG,
+                    "target group " + group.targetGroupName() + " is of type ip, and ec2:DescribeInstances did not"
+                            + " provide the instance's addresses: " + e.problem(),
+                    e.exit() == ExitCode.REFUSED
+                            ? "allow that action, or add --private-ip"
+                            : "add --private-ip to skip this lookup",
+                    e.getCause());
         }
     }
 
@@ -116,18 +164,18 @@ public final class MembershipSearch {
         }
     }
 
-    private void searchClassic(InstanceIdentity instance, BiConsumer<String, LoadBalancer> found) {
+    private void searchClassic(InstanceIdentity instance, Consumer<Found> found) {
         ElasticLoadBalancingClient client = aws.client(ElasticLoadBalancingClient.builder());
         AwsErrors.translate(() -> client.describeLoadBalancersPaginator().loadBalancerDescriptions().stream()
                         .filter(description -> description.instances().stream()
                                 .anyMatch(member -> instance.id().equals(member.instanceId())))
                         .map(LoadBalancerDescription::loadBalancerName)
                         .toList())
-                .forEach(name -> found.accept("elb/" + name, new ClassicLoadBalancer(client, name)));
+                .forEach(name ->
+                        found.accept(new Found("elb/" + name, new ClassicLoadBalancer(client, name), instance)));
     }
 
-    private void searchGroups(
-            InstanceIdentity instance, BiConsumer<String, LoadBalancer> found, List<RollcallException> failures) {
+    private void searchGroups(InstanceIdentity instance, Consumer<Found> found, List<RollcallException> failures) {
         List<TargetGroup> all = AwsErrors.translate(() ->
                 client().describeTargetGroupsPaginator().targetGroups().stream().toList());
         boolean hasAddress = instance.privateIp() != null || instance.ipv6() != null || !otherAddresses.isEmpty();
@@ -167,6 +215,7 @@ public final class MembershipSearch {
                         || otherAddresses.contains(member.id()))
                 .map(member -> new Match(
                         group,
+                        member.id(),
                         member.port() == null ? group.port() : member.port(),
                         member.id().equals(instance.id()) || client.isOutside(member)
                                 ? Scope.ANY_VPC
@@ -191,8 +240,17 @@ public final class MembershipSearch {
     }
 
     /** If the VPC is unknown, addresses are reported only after all groups were searched and they are in one VPC. */
-    private void reportAddresses(BiConsumer<String, LoadBalancer> found, List<RollcallException> groupFailures) {
+    private void reportAddresses(Consumer<Found> found, List<RollcallException> groupFailures) {
         if (addressMatches.isEmpty()) {
+            return;
+        }
+        if (addressesByVpc.isPresent()) {
+            Map<String, Set<String>> addresses = addressesByVpc.get();
+            addressMatches.stream()
+                    .filter(match -> addresses
+                            .getOrDefault(match.group.vpcId(), Set.of())
+                            .contains(match.memberId))
+                    .forEach(match -> report(match, found));
             return;
         }
         Optional<String> own = vpc.get();
@@ -213,10 +271,15 @@ public final class MembershipSearch {
         }
     }
 
-    private void report(Match match, BiConsumer<String, LoadBalancer> found) {
-        found.accept(
+    private void report(Match match, Consumer<Found> found) {
+        InstanceIdentity instance = identity.get();
+        String id = match.memberId;
+        found.accept(new Found(
                 "tg/" + match.group.targetGroupName() + ":" + match.port,
-                TargetGroupClient.of(client(), match.group, match.port));
+                TargetGroupClient.of(client(), match.group, match.port),
+                otherAddresses.contains(id)
+                        ? new InstanceIdentity(instance.id(), id, instance.region(), id.contains(":") ? id : null)
+                        : instance));
     }
 
     private static List<Match> join(CompletableFuture<List<Match>> result) {

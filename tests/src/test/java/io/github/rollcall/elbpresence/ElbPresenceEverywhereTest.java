@@ -163,6 +163,7 @@ class ElbPresenceEverywhereTest extends InstanceScene {
     void anAddressIsNeededOnlyIfAGroupOfAddressesHasAMember(String mode, int exit) {
         String addresses = moto.targetGroup(TargetTypeEnum.IP);
         InProcess remote = elbPresence("--everywhere", "--instance-id", id).args(mode.split(" "));
+        aws.error("DescribeInstances", ALWAYS, 403, "UnauthorizedOperation", "Denied");
         assertThat(remote.run().exit()).isZero();
         register("--target-group", addresses);
 
@@ -170,5 +171,23 @@ class ElbPresenceEverywhereTest extends InstanceScene {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(exit);
         assertThat(run.out() + run.err()).contains("--private-ip");
+    }
+
+    @Test
+    void theAddressOfAnotherInstanceIsLookedUp() {
+        String addresses = moto.targetGroup(TargetTypeEnum.IP);
+        register("--target-group", addresses);
+        InProcess remote = everywhere.args("--instance-id", id);
+
+        Run check = remote.args("--check").run();
+        assertThat(check.exit()).as("%s", check).isZero();
+        assertThat(check.out()).contains("tg/" + addresses);
+        assertThat(remote.args("--dry-run").run().out()).contains(privateIp);
+        assertThat(moto.targets(addresses)).hasSize(1);
+
+        Run run = remote.run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(moto.targets(addresses)).isEmpty();
     }
 }

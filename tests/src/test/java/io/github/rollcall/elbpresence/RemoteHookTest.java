@@ -2,18 +2,26 @@ package io.github.rollcall.elbpresence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the manual's command for completing another instance's termination hook. */
 class RemoteHookTest {
     private static final String ADDRESS = "10.0.0.1";
+    private static final String SECOND_ADDRESS = "10.0.0.3";
+    private static final String VPC = "vpc-0123456789abcdef0";
 
     @ParameterizedTest
     @CsvSource({
@@ -44,5 +52,109 @@ class RemoteHookTest {
             assertThat(api.state(ADDRESS).isRegistered()).isEqualTo(completions == 0);
             assertThat(run.err().contains("--private-ip")).as("%s", run).isEqualTo(exit != 0);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "only unrelated members,  0,  true,  true",
+        "two own addresses,       0,  false, false",
+        "throttled at first,      0,  false, false",
+        "garbled at first,        0,  false, false",
+        "an address in other VPC, 0,  false, true",
+        "terminated,              0,  true,  true",
+        "no addresses,            78, true,  true",
+        "unknown instance,        78, true,  true",
+        "denied,                  78, true,  true"
+    })
+    void theSearchLooksUpTheAddresses(String scene, int exit, boolean firstStays, boolean secondStays)
+            throws IOException {
+        HttpServer ec2 = ec2(scene);
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                MetadataServer otherHost = MetadataServer.of("i-2", "10.0.0.2")) {
+            Balancer byId = aws.targetGroup("web")
+                    .deregistrationDelay(Duration.ofSeconds(2))
+                    .with("i-1");
+            Balancer byAddress = aws.ipTargetGroup("api")
+                    .deregistrationDelay(Duration.ofSeconds(2))
+                    .with(ADDRESS)
+                    .with(SECOND_ADDRESS)
+                    .with("10.0.9.9");
+            ScalingInstance instance = aws.group("web")
+                    .terminationHook("leave", Duration.ofHours(1))
+                    .instance("i-1")
+                    .terminate();
+
+            var run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
+                    .env(
+                            "AWS_ENDPOINT_URL_EC2",
+                            "http://127.0.0.1:" + ec2.getAddress().getPort())
+                    .on(otherHost)
+                    .args("--deregister-only", "--everywhere", "--instance-id", "i-1", "--termination-hook", "leave")
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+            assertThat(instance.completions()).as("%s", run).hasSize(exit == 0 ? 1 : 0);
+            assertThat(byId.state("i-1")).isEqualTo(Balancer.State.ABSENT);
+            assertThat(byAddress.state(ADDRESS) != Balancer.State.ABSENT).isEqualTo(firstStays);
+            assertThat(byAddress.state(SECOND_ADDRESS) != Balancer.State.ABSENT).isEqualTo(secondStays);
+            assertThat(byAddress.state("10.0.9.9").isRegistered()).isTrue();
+            if (exit != 0) {
+                assertThat(run.err()).contains("ec2:DescribeInstances", "--private-ip");
+            }
+        } finally {
+            ec2.stop(0);
+        }
+    }
+
+    private static HttpServer ec2(String scene) throws IOException {
+        AtomicInteger requests = new AtomicInteger();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                boolean isRepeated = requests.getAndIncrement() > 0;
+                String xml = response(isRepeated && scene.endsWith("at first") ? "two own addresses" : scene);
+                byte[] body = xml.getBytes(StandardCharsets.UTF_8);
+                int status = xml.contains("Unauthorized") ? 403 : xml.contains("LimitExceeded") ? 503 : 200;
+                exchange.sendResponseHeaders(status, body.length);
+                exchange.getResponseBody().write(body);
+            }
+        });
+        server.start();
+        return server;
+    }
+
+    private static String response(String scene) {
+        return switch (scene) {
+            case "only unrelated members" -> instance("running", card(VPC, "10.0.7.7"));
+            case "two own addresses" -> instance("running", card(VPC, ADDRESS) + card(VPC, SECOND_ADDRESS));
+            case "an address in other VPC" -> instance("running", card(VPC, ADDRESS) + card("vpc-2", SECOND_ADDRESS));
+            case "terminated" -> instance("terminated", "");
+            case "no addresses" -> instance("running", "");
+            case "unknown instance" -> "<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>";
+            case "garbled at first" -> "<DescribeInstancesResponse><reservationSet>";
+            case "throttled at first" ->
+                "<Response><Errors><Error><Code>RequestLimitExceeded</Code></Error></Errors></Response>";
+            case "denied" -> "<Response><Errors><Error><Code>UnauthorizedOperation</Code></Error></Errors></Response>";
+            default -> throw new IllegalArgumentException(scene);
+        };
+    }
+
+    private static String instance(String state, String cards) {
+        return """
+                <DescribeInstancesResponse xmlns="http://ec2.amazonaws.com/doc/2016-11-15/">
+                  <reservationSet><item><instancesSet><item>
+                    <instanceId>i-1</instanceId>
+                    <instanceState><name>%s</name></instanceState>
+                    <networkInterfaceSet>%s</networkInterfaceSet>
+                  </item></instancesSet></item></reservationSet>
+                </DescribeInstancesResponse>
+                """
+                .formatted(state, cards);
+    }
+
+    private static String card(String vpc, String address) {
+        return "<item><vpcId>" + vpc + "</vpcId><privateIpAddressesSet><item><privateIpAddress>" + address
+                + "</privateIpAddress></item></privateIpAddressesSet></item>";
     }
 }

@@ -59,7 +59,7 @@ final class WayOutFixture implements AutoCloseable {
     /** This is the target group as the caller names it. */
     String named = "api";
 
-    /** If this is false, the caller does not know where to look: it has no address, or Docker does not respond. */
+    /** If this is false, the caller does not know where to look: it has no address, its search is denied, or Docker does not respond. */
     boolean canSearch = true;
 
     /** This is true if the manual documents that the caller gives up in this scene. */
@@ -108,6 +108,10 @@ final class WayOutFixture implements AutoCloseable {
     void serve(Duration time) {
         if (!canSearch) {
             balancers.add(aws.ipTargetGroup("byip").with("10.0.0.1"));
+        }
+        if (!canSearch && caller == Caller.DEREGISTER_ONLY) {
+            // The simulation has no EC2, so the search must fail before it looks up the addresses.
+            aws.deny("DescribeTargetGroups");
         }
         if (caller.isDaemon()) {
             start();

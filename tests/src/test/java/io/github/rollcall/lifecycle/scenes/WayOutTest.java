@@ -45,7 +45,7 @@ class WayOutTest {
             an unknown target          | 75      | 78              | 75       | 75            | 78
             a target deleted earlier   | 0 hook  | 78              | 0 hook   | 0 hook        | 78
             a target deleted midway    | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
-            an incomplete search       | 75      | 78              | -        | 75            | 77
+            an incomplete search       | 75      | 77              | -        | 75            | 77
             """;
 
     static Stream<Arguments> cells() {

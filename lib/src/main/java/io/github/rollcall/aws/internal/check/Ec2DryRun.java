@@ -1,35 +1,23 @@
 package io.github.rollcall.aws.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.access.ClientDetails;
+import io.github.rollcall.aws.internal.access.Ec2Query;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.HttpCall;
 import io.github.rollcall.tool.internal.http.HttpReply;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.http.ContentStreamProvider;
-import software.amazon.awssdk.http.SdkHttpMethod;
-import software.amazon.awssdk.http.SdkHttpRequest;
-import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 
 /**
- * Tests a permission of EC2 with the {@code DryRun} parameter. Elastic Load Balancing lists such permissions as prerequisites. The
- * request is signed here, so that a tool that never calls EC2 does not have to download the SDK's largest module.
+ * Tests a permission of EC2 with the {@code DryRun} parameter. Elastic Load Balancing lists such permissions as prerequisites.
  */
 @NullMarked
 public final class Ec2DryRun {
-    private static final Pattern CODE = Pattern.compile("<Code>([\\w.]{1,100})</Code>");
-
     private static final Checklist.Summary SUMMARY = new Checklist.Summary("EC2 prerequisites", Ec2DryRun::summarize);
 
     private Ec2DryRun() {}
@@ -63,20 +51,19 @@ public final class Ec2DryRun {
     }
 
     /**
-     * Tests one action. If EC2 is unreachable, the result is "not checked", because the tool itself does not call EC2.
+     * Tests one action. If EC2 is unreachable, the result is "not checked", because load balancers work without it.
      *
      * @param operation an operation without required parameters, such as {@code DescribeVpcs}
      */
     public static Finding probe(AwsClients aws, String region, String operation) {
         Permission permission = Permission.of("ec2:" + operation);
         try {
-            HttpReply reply = send(ClientDetails.of(aws), region, operation);
+            HttpReply reply = Ec2Query.send(aws, region, operation, "DryRun=true");
             // An emulator may ignore DryRun and return the result, which shows the permission too.
             if (reply.status() == 200 && reply.text().contains("<" + operation + "Response")) {
                 return permission.allowed();
             }
-            Matcher error = CODE.matcher(reply.text());
-            String code = error.find() ? error.group(1) : "HTTP " + reply.status();
+            String code = Ec2Query.errorCode(reply).orElse("HTTP " + reply.status());
             return switch (code) {
                 case "DryRunOperation" -> permission.allowed();
                 case "UnauthorizedOperation", "AccessDenied" ->
@@ -88,25 +75,5 @@ public final class Ec2DryRun {
             return Finding.notChecked(
                     "the dry run of " + permission.action() + " failed: " + RollcallException.reason(e));
         }
-    }
-
-    private static HttpReply send(ClientDetails details, String region, String operation) throws IOException {
-        URI endpoint = details.ec2Endpoint(region);
-        byte[] body = ("Action=" + operation + "&Version=2016-11-15&DryRun=true").getBytes(StandardCharsets.UTF_8);
-        SdkHttpRequest request = SdkHttpRequest.builder()
-                .method(SdkHttpMethod.POST)
-                .uri(endpoint)
-                .putHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")
-                .build();
-        SdkHttpRequest signed = AwsV4HttpSigner.create()
-                .sign(signing -> signing.identity(details.credentials(region))
-                        .request(request)
-                        .payload(ContentStreamProvider.fromByteArray(body))
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "ec2")
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, region))
-                .request();
-        HttpCall call = HttpCall.post(endpoint, details.timeout(), body).via(details.proxies()::open);
-        signed.forEachHeader((name, values) -> call.header(name, String.join(",", values)));
-        return call.send();
     }
 }
