@@ -97,8 +97,13 @@ class InterruptedScriptsTest {
 
             String scene = "step " + step + ", first run: " + first;
             if (fleet.steps < step || fault == Fault.SHORT_OUTAGE) {
-                // Only a read that precedes every change is not retried.
+                // Only a script's own search is not retried, and every member is in service during it.
+                boolean isBetweenMembers = script == Script.PATCH_EVERY_MEMBER_IN_THREE_CALLS
+                        && fleet.steps >= step
+                        && fleet.patched.size() == 1
+                        && fleet.unregistered().isEmpty();
                 assertThat(first.exit() == 0
+                                || isBetweenMembers
                                 || world.aws.calls("DeregisterTargets").isEmpty())
                         .as(scene)
                         .isTrue();
