@@ -46,8 +46,8 @@ public final class Model040 implements ModelRelease {
     public String restore(ModelBucket bucket, Site group, Set<String> existing) {
         ModelStore store = new ModelStore(bucket);
         Histories histories = new HistoryReader(store).read();
-        return ModelStore.answer(() -> Latest.of(histories, store, group.name(), existing::contains)
-                .orElseThrow());
+        return ModelStore.answer(() ->
+                Latest.of(histories, store, group.name(), existing::contains).orElseThrow());
     }
 
     /** In this version, both commands took every other group for deleted. */
