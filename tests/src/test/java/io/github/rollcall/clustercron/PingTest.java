@@ -98,6 +98,19 @@ class PingTest extends JobScene {
     }
 
     @Test
+    void theOutputOfAMissingCommandIsTheReason() {
+        Run run = tool().args("--endpoint-url", moto.url().toString(), "--aws-timeout=30s", "--instance-id", master)
+                .args("--keep-output", "--ping", url(), "elb", web, "/no/such/job")
+                .run();
+
+        assertThat(run.exit()).isEqualTo(127);
+        assertThat(requests)
+                .filteredOn(request -> request.uri().contains("/127?"))
+                .isNotEmpty()
+                .allMatch(request -> request.body().contains("/no/such/job"));
+    }
+
+    @Test
     void aHostNameMayContainAnUnderscore() {
         job("--ping http://me:a+b@health_checks:8000/check", AFTER_START + "true")
                 .env("http_proxy", "http://127.0.0.1:" + server.getAddress().getPort())

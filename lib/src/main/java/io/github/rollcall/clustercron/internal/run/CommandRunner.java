@@ -129,7 +129,11 @@ public final class CommandRunner {
                 if (!shutdown.isRequested()) {
                     log.error(notStarted.getMessage());
                 }
-                return result.hasStarted() ? result : RunResult.notStarted(notStarted.exit());
+                // An alert shows the output, so the reason takes its place.
+                String reason = settings.has(Feature.KEEP_OUTPUT) && !shutdown.isRequested()
+                        ? notStarted.getMessage() + "\n"
+                        : "";
+                return result.hasStarted() ? result : new RunResult(notStarted.exit(), 0, Duration.ZERO, reason);
             }
             // The time is checked last, because the wait and the requests to the store can take longer than planned.
         } while (result.exit() != ExitCode.OK
