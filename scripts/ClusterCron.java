@@ -276,7 +276,7 @@ class ClusterCron extends Tool {
 // Netty's flight recorder events would slow down the start.
 // The heap is limited, because the default sizes grow with the memory of the host.
 // A young generation of 12 MiB needs few collections at startup.
-//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn12m -Xmx64m
+//RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms16m -Xmn12m -Xmx64m
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
