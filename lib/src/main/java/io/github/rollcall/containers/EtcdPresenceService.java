@@ -232,7 +232,7 @@ public final class EtcdPresenceService implements Monitored {
                     Optional.ofNullable(options.hostIp()),
                     () -> retry(metadataOutage, () -> HostLookup.identity(discovery, instance)));
             Optional<AnnouncementJournal> journal = host.instanceId().flatMap(this::openJournal);
-            traffic.watchNotices(this::publishListed);
+            traffic.watchNotices(this::noticeChanged);
             conflicts.ifPresent(watch -> new Threads(shutdown::fail).start("conflicts", () -> watch.run(shutdown)));
             watcher.run(listener(new PublicationRules(discovery, host, options.ignoreHealth, options.labels), journal));
         } catch (RuntimeException | Error e) {
@@ -294,6 +294,13 @@ public final class EtcdPresenceService implements Monitored {
                 journal.ifPresent(earlier -> earlier.revokeOutdated(underNotice(publications)));
             }
         };
+    }
+
+    /** Before the first listing there is nothing to publish, and that listing reads the notice itself. */
+    private void noticeChanged() {
+        if (watcher.lastSeen() != null) {
+            publishListed();
+        }
     }
 
     private synchronized void publishListed() {
