@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
@@ -38,6 +39,8 @@ class EtcdSettingsTest {
         Node founder = lab.nodes().get(0);
         start(founder, variables);
         lab.awaitMembers(List.of(founder));
+        // etcd exits if it joins a cluster that has not decided its version yet.
+        await().until(() -> founder.etcdLog().contains("initial cluster version"));
         Node joiner = lab.scale(2).get(0);
 
         Run untrusting = joiner.tool("--peer-scheme", "https", "--wait", "0s").run();

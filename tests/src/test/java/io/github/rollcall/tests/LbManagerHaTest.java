@@ -174,9 +174,15 @@ class LbManagerHaTest extends LbManagerScene {
         InProcess.Run first = manager(owned);
         awaitMembers(ids[0], ids[1]);
         InProcess.Run second = manager(owned);
-        delete("/rollcall/lbmanager/lbManager/leader");
-        second.says("leader: elected as the leader");
-        first.says("lost leadership");
+        // The first replica can win the election again.
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(2)).until(() -> {
+            if (leads(second) && !leads(first)) {
+                return true;
+            }
+            delete("/rollcall/lbmanager/lbManager/leader");
+            return false;
+        });
+        int elections = (int) first.count("leader: elected as the leader");
         delete(elb(web, "multiple", ids[1]));
         awaitMembers(ids[0]);
         moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(ids[1])));
@@ -186,7 +192,7 @@ class LbManagerHaTest extends LbManagerScene {
         etcd.startAgain();
         put("multiple", ids[0]);
         end(second);
-        first.says("leader: elected as the leader", 2);
+        first.says("leader: elected as the leader", elections + 1);
         put("multiple", ids[2]);
 
         awaitMembers(ids);
