@@ -34,13 +34,7 @@ class EtcdPresenceAgreementTest extends EtcdPresenceScene {
                 "com.docker.compose.project=shop",
                 "--label",
                 "com.docker.compose.service=web");
-        EtcdServer guarded = closed(EtcdServer.start());
-        guarded.addUser("all", "right", "/");
-        guarded.addUser("other", "right", "/other/");
-        guarded.addUser("web", "right", root + "/", "/lbManager/", "/rollcall/", "/skydns/com/example/web/");
-        guarded.grant("web", "READ", "/skydns/");
-        guarded.enableAuth("root");
-        return new CheckAgreement<>(() -> new Host(guarded))
+        return new CheckAgreement<>(Host::new)
                 .fault("user", "a user for another prefix", "grant-permission", host -> host.user = "other:right")
                 .fault("user", "a wrong password", "ETCDCTL_PASSWORD", host -> host.user = "all:wrong")
                 .harmless("user", "a user for one DNS name", host -> {
@@ -59,15 +53,20 @@ class EtcdPresenceAgreementTest extends EtcdPresenceScene {
                 .map(one -> DynamicTest.dynamicTest(one.name(), one.verify()::run));
     }
 
+    /** The cases run concurrently and write the same keys, so each case has its own etcd. */
     private final class Host implements CheckAgreement.SetUp {
         final MetadataServer metadata = MetadataServer.of("i-1", "10.0.1.7");
         final List<String> options = new ArrayList<>();
-        final EtcdServer server;
+        final EtcdServer server = EtcdServer.start();
         final EtcdConnection reader;
         String user = "all:right";
 
-        Host(EtcdServer server) {
-            this.server = server;
+        Host() {
+            server.addUser("all", "right", "/");
+            server.addUser("other", "right", "/other/");
+            server.addUser("web", "right", root + "/", "/lbManager/", "/rollcall/", "/skydns/com/example/web/");
+            server.grant("web", "READ", "/skydns/");
+            server.enableAuth("root");
             EtcdOptions login = new EtcdOptions();
             login.readEnvironment(Map.of("ETCDCTL_USER", "root:root"));
             reader = login.connect(List.of(server.url()), Duration.ofSeconds(20));
@@ -103,6 +102,7 @@ class EtcdPresenceAgreementTest extends EtcdPresenceScene {
         public void close() {
             metadata.close();
             reader.close();
+            server.close();
         }
     }
 }
