@@ -2,7 +2,7 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.CertificateProblems;
+import io.github.rollcall.tool.internal.CertificateProblems;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;

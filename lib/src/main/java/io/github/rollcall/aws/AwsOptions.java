@@ -1,7 +1,7 @@
 package io.github.rollcall.aws;
 
-import io.github.rollcall.aws.internal.config.AwsEnvironment;
-import io.github.rollcall.aws.internal.config.BotoFiles;
+import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
+import io.github.rollcall.aws.internal.credentials.BotoFiles;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;

@@ -1,11 +1,11 @@
 package io.github.rollcall.aws;
 
-import io.github.rollcall.aws.internal.config.AwsConfiguration;
-import io.github.rollcall.aws.internal.config.AwsEnvironment;
-import io.github.rollcall.aws.internal.config.AwsFiles;
-import io.github.rollcall.aws.internal.config.SdkProfileGuard;
-import io.github.rollcall.aws.internal.config.StandardEndpoints;
-import io.github.rollcall.tool.internal.http.TlsSockets;
+import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
+import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
+import io.github.rollcall.aws.internal.credentials.AwsFiles;
+import io.github.rollcall.aws.internal.credentials.SdkProfileGuard;
+import io.github.rollcall.aws.internal.credentials.StandardEndpoints;
+import io.github.rollcall.tool.internal.TlsSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

@@ -2,7 +2,7 @@ package io.github.rollcall.aws;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.HttpUrls;
+import io.github.rollcall.tool.internal.HttpUrls;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;

@@ -1,7 +1,6 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.clustercron.CronOptions.OnError;
-import io.github.rollcall.clustercron.internal.command.JobCommand;
 import io.github.rollcall.clustercron.internal.election.ElectionResult;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.Elected;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.InDoubt;
@@ -9,22 +8,23 @@ import io.github.rollcall.clustercron.internal.election.ElectionResult.NotElecte
 import io.github.rollcall.clustercron.internal.election.ElectionResult.Unavailable;
 import io.github.rollcall.clustercron.internal.election.ElectionResult.Undecided;
 import io.github.rollcall.clustercron.internal.election.Elector;
+import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun;
+import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
+import io.github.rollcall.clustercron.internal.run.JobCommand;
 import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.RunResult;
-import io.github.rollcall.clustercron.internal.slot.Slot;
-import io.github.rollcall.clustercron.internal.slot.SlotLength;
-import io.github.rollcall.clustercron.internal.store.CoordinatedRun;
-import io.github.rollcall.clustercron.internal.store.CoordinatedRun.Turn;
+import io.github.rollcall.clustercron.internal.run.Slot;
+import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.TextTable;
+import io.github.rollcall.tool.internal.Timeline;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;

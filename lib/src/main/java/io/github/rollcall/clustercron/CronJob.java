@@ -1,16 +1,16 @@
 package io.github.rollcall.clustercron;
 
-import io.github.rollcall.clustercron.internal.command.JobCommand;
-import io.github.rollcall.clustercron.internal.history.Expectation;
-import io.github.rollcall.clustercron.internal.ping.Ping;
-import io.github.rollcall.clustercron.internal.ping.PingUrl;
+import io.github.rollcall.clustercron.internal.jobs.Expectation;
+import io.github.rollcall.clustercron.internal.jobs.JobPlan;
+import io.github.rollcall.clustercron.internal.jobs.Recording;
 import io.github.rollcall.clustercron.internal.run.CommandSettings;
 import io.github.rollcall.clustercron.internal.run.CommandSettings.Feature;
+import io.github.rollcall.clustercron.internal.run.JobCommand;
+import io.github.rollcall.clustercron.internal.run.Ping;
+import io.github.rollcall.clustercron.internal.run.PingUrl;
 import io.github.rollcall.clustercron.internal.run.RunListener;
-import io.github.rollcall.clustercron.internal.slot.Slot;
-import io.github.rollcall.clustercron.internal.slot.SlotLength;
-import io.github.rollcall.clustercron.internal.store.JobPlan;
-import io.github.rollcall.clustercron.internal.store.Recording;
+import io.github.rollcall.clustercron.internal.run.Slot;
+import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;

@@ -1,8 +1,8 @@
 package io.github.rollcall.clustercron;
 
 import io.github.rollcall.clustercron.internal.election.Fleet;
-import io.github.rollcall.clustercron.internal.history.Expectation;
-import io.github.rollcall.clustercron.internal.store.JobNames;
+import io.github.rollcall.clustercron.internal.jobs.Expectation;
+import io.github.rollcall.clustercron.internal.jobs.JobNames;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;

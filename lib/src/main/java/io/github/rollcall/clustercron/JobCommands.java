@@ -1,13 +1,13 @@
 package io.github.rollcall.clustercron;
 
-import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
-import io.github.rollcall.clustercron.internal.history.Job;
-import io.github.rollcall.clustercron.internal.history.JobMetrics;
-import io.github.rollcall.clustercron.internal.history.JobReport;
-import io.github.rollcall.clustercron.internal.history.RunRecord;
-import io.github.rollcall.clustercron.internal.history.StoredJson;
-import io.github.rollcall.clustercron.internal.store.JobNames;
-import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.jobs.Job;
+import io.github.rollcall.clustercron.internal.jobs.JobMetrics;
+import io.github.rollcall.clustercron.internal.jobs.JobNames;
+import io.github.rollcall.clustercron.internal.jobs.JobReport;
+import io.github.rollcall.clustercron.internal.jobs.JobStore;
+import io.github.rollcall.clustercron.internal.jobs.RunRecord;
+import io.github.rollcall.clustercron.internal.jobs.StoredJson;
+import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;

@@ -2,10 +2,10 @@ package io.github.rollcall.clustercron;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.S3Options;
-import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
-import io.github.rollcall.clustercron.internal.s3.S3JobStore;
-import io.github.rollcall.clustercron.internal.s3.S3StoreSettings;
-import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.jobs.JobStore;
+import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
+import io.github.rollcall.clustercron.internal.stores.S3JobStore;
+import io.github.rollcall.clustercron.internal.stores.S3StoreSettings;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;

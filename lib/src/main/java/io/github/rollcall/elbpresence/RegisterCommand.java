@@ -3,12 +3,12 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
-import io.github.rollcall.lifecycle.internal.Timeline;
-import io.github.rollcall.lifecycle.internal.sequence.Period;
+import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 

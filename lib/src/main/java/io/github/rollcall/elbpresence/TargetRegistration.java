@@ -1,12 +1,12 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.aws.internal.polling.Polling;
+import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.elbpresence.Failure.Contact;
-import io.github.rollcall.lifecycle.internal.sequence.Period;
+import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.StartupPatience;

@@ -1,12 +1,11 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.polling.Polling;
+import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.lifecycle.internal.Timeline;
-import io.github.rollcall.lifecycle.internal.sequence.LeaveOutcome;
-import io.github.rollcall.lifecycle.internal.sequence.Period;
-import io.github.rollcall.lifecycle.internal.sequence.Route;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.lifecycle.internal.Route;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.MembershipSearch;
@@ -16,7 +15,8 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.retry.Retry;
+import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
+import io.github.rollcall.tool.internal.Timeline;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

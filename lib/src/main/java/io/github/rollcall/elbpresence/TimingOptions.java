@@ -1,6 +1,6 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.lifecycle.internal.sequence.LeavePolicy;
+import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.AuthenticateRequest;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.KeyExchange;
+import io.github.rollcall.tool.internal.KeyExchange;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -5,7 +5,7 @@ import io.github.rollcall.etcd.EtcdEndpoints.CallFailure;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.CertificateProblems;
+import io.github.rollcall.tool.internal.CertificateProblems;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
-import io.github.rollcall.etcdcluster.internal.decide.Origin;
-import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.Origin;
 import io.github.rollcall.tool.Shutdown;
 import java.io.IOException;
 import java.time.Duration;

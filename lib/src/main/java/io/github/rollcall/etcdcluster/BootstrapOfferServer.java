@@ -2,7 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
 import io.github.rollcall.tool.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,12 +2,12 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Refuse;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Wait;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.WaitForBoot;
-import io.github.rollcall.etcdcluster.internal.decide.Origin;
-import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Refuse;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Wait;
+import io.github.rollcall.etcdcluster.internal.start.Decision.WaitForBoot;
+import io.github.rollcall.etcdcluster.internal.start.Origin;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

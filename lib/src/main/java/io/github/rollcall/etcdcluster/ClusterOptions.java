@@ -2,9 +2,9 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdUrls;
-import io.github.rollcall.etcdcluster.internal.observe.PeerTls;
-import io.github.rollcall.etcdcluster.internal.observe.PeerTls.PemPaths;
-import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
+import io.github.rollcall.etcdcluster.internal.start.PeerTls;
+import io.github.rollcall.etcdcluster.internal.start.PeerTls.PemPaths;
+import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.tool.OptionGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
-import io.github.rollcall.etcdcluster.internal.output.OutputFile;
+import io.github.rollcall.etcdcluster.internal.start.OutputFile;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;

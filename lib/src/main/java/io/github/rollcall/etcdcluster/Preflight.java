@@ -1,10 +1,10 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
-import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
-import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
-import io.github.rollcall.etcdcluster.internal.program.VersionReport;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
+import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.start.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;

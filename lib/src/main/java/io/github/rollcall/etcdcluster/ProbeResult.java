@@ -3,7 +3,7 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdStatus;
-import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Locale;
 import java.util.function.Predicate;

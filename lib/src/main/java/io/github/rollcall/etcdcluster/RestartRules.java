@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Refuse;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Wait;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Refuse;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Wait;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

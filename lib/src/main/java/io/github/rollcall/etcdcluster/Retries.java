@@ -1,6 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
-import io.github.rollcall.etcdcluster.internal.decide.ExpectedWait;
+import io.github.rollcall.etcdcluster.internal.start.ExpectedWait;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;

@@ -3,7 +3,7 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,6 +1,6 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.bundle.PackageContact;
+import io.github.rollcall.install.internal.PackageContact;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

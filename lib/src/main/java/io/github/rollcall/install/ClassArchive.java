@@ -1,6 +1,6 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.training.TrainingPlan;
+import io.github.rollcall.install.internal.TrainingPlan;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.bundle.PackageContact;
-import io.github.rollcall.install.internal.bundle.RequiredLibc;
+import io.github.rollcall.install.internal.PackageContact;
+import io.github.rollcall.install.internal.RequiredLibc;
 import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.git.Git;
-import io.github.rollcall.install.internal.git.GitRemote;
+import io.github.rollcall.install.internal.Git;
+import io.github.rollcall.install.internal.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

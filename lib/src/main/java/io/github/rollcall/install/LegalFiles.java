@@ -1,7 +1,7 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.bundle.MavenArtifact;
-import io.github.rollcall.install.internal.bundle.Sbom;
+import io.github.rollcall.install.internal.MavenArtifact;
+import io.github.rollcall.install.internal.Sbom;
 import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.io.InputStream;

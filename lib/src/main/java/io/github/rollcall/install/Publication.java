@@ -1,9 +1,9 @@
 package io.github.rollcall.install;
 
 import com.google.gson.JsonParser;
-import io.github.rollcall.install.internal.catalog.Catalog;
-import io.github.rollcall.install.internal.catalog.EarlierReleases;
-import io.github.rollcall.install.internal.catalog.EarlierReleases.Release;
+import io.github.rollcall.install.internal.Catalog;
+import io.github.rollcall.install.internal.EarlierReleases;
+import io.github.rollcall.install.internal.EarlierReleases.Release;
 import io.github.rollcall.tool.Digests;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.catalog.Catalog;
-import io.github.rollcall.install.internal.catalog.CatalogBranch;
-import io.github.rollcall.install.internal.catalog.EarlierReleases;
-import io.github.rollcall.install.internal.git.GitRemote;
+import io.github.rollcall.install.internal.Catalog;
+import io.github.rollcall.install.internal.CatalogBranch;
+import io.github.rollcall.install.internal.EarlierReleases;
+import io.github.rollcall.install.internal.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;

@@ -3,7 +3,7 @@ package io.github.rollcall.install;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import io.github.rollcall.install.internal.catalog.Catalog;
+import io.github.rollcall.install.internal.Catalog;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;

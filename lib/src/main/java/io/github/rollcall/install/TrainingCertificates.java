@@ -1,6 +1,6 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.install.internal.training.TrainingPlan;
+import io.github.rollcall.install.internal.TrainingPlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

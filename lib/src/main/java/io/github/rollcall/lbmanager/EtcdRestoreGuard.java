@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.etcd.EtcdState;
-import io.github.rollcall.lbmanager.internal.status.ManagerStatus;
+import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
 import io.github.rollcall.tool.Log;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.ManagerRecords;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
-import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

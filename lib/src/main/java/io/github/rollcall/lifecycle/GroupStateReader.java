@@ -1,10 +1,10 @@
 package io.github.rollcall.lifecycle;
 
-import io.github.rollcall.aws.internal.polling.Polling;
-import io.github.rollcall.lifecycle.internal.Timeline;
+import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,12 +1,12 @@
 package io.github.rollcall.lifecycle;
 
-import io.github.rollcall.aws.internal.polling.Polling;
+import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.lifecycle.HookApi.Outcome;
 import io.github.rollcall.lifecycle.HookRules.Action;
-import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -1,10 +1,10 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.lifecycle.HookRules.Action;
-import io.github.rollcall.lifecycle.internal.Timeline;
-import io.github.rollcall.lifecycle.internal.Wakeup;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.Timeline;
+import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -1,12 +1,12 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.lifecycle.Presence.Absent;
-import io.github.rollcall.lifecycle.internal.Timeline;
-import io.github.rollcall.lifecycle.internal.Wakeup;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.Timeline;
+import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.github.rollcall.lifecycle;
 
-import io.github.rollcall.process.internal.StateFolders;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
+import io.github.rollcall.tool.internal.StateFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package io.github.rollcall.loadbalancer;
 
-import io.github.rollcall.loadbalancer.internal.traffic.PollLoop;
+import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.github.rollcall.loadbalancer;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.aws.internal.polling.SingleAttempt;
+import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;

@@ -1,9 +1,9 @@
 package io.github.rollcall.process;
 
-import io.github.rollcall.process.internal.StateFolders;
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.StateFolders;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

@@ -1,20 +1,20 @@
 package io.github.rollcall.script;
 
 import io.github.rollcall.clustercron.MasterElection;
-import io.github.rollcall.clustercron.internal.ClusterJobs;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
-import io.github.rollcall.script.internal.access.Clients;
-import io.github.rollcall.script.internal.access.Commands;
-import io.github.rollcall.script.internal.access.Keys;
-import io.github.rollcall.script.internal.access.Notices;
-import io.github.rollcall.script.internal.access.ScriptOptions;
+import io.github.rollcall.script.internal.Clients;
+import io.github.rollcall.script.internal.ClusterJobs;
+import io.github.rollcall.script.internal.Commands;
+import io.github.rollcall.script.internal.Keys;
+import io.github.rollcall.script.internal.Notices;
+import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.script.internal.traffic.BalancerName;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
-import io.github.rollcall.tool.internal.exit.UncaughtFailures;
+import io.github.rollcall.tool.internal.UncaughtFailures;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

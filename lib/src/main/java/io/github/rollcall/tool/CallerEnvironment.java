@@ -1,6 +1,6 @@
 package io.github.rollcall.tool;
 
-import io.github.rollcall.tool.internal.net.HostNetwork;
+import io.github.rollcall.tool.internal.HostNetwork;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

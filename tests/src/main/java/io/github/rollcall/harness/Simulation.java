@@ -1,7 +1,7 @@
 package io.github.rollcall.harness;
 
-import io.github.rollcall.lifecycle.internal.Timeline;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -14,10 +14,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.github.rollcall.compatibility.Promise;
+import io.github.rollcall.etcdcluster.backup.Snapshot;
 import io.github.rollcall.lifecycle.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,9 @@ class PackagesTest {
             .that(DescribedPredicate.describe(
                     "the library's", c -> !c.getPackageName().startsWith(ROOT + "harness")));
 
+    private static final DescribedPredicate<JavaClass> INTERNAL =
+            DescribedPredicate.describe("internal", type -> type.getName().contains(".internal."));
+
     static Stream<String> shared() {
         return SHARED.keySet().stream();
     }
@@ -66,11 +71,40 @@ class PackagesTest {
 
     @Test
     void internalPackagesAreFreeOfCycles() {
-        slices().matching(ROOT + "(**).internal.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .allowEmptyShould(true)
-                .check(LIBRARY);
+        slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(LIBRARY.that(INTERNAL));
+    }
+
+    /** A record, an enum or an interface carries data or names a port. The other classes are the callers of the machinery. */
+    @ParameterizedTest
+    @MethodSource("tools")
+    void machineryUsesOnlyValueTypesOfItsTool(String name) {
+        assertThat(LIBRARY.that(INTERNAL))
+                .filteredOn(type -> isIn(type, name))
+                .flatExtracting(JavaClass::getDirectDependenciesFromSelf)
+                .filteredOn(use -> use.getOriginClass()
+                        .getPackageName()
+                        .replaceFirst("\\.internal.*", "")
+                        .equals(use.getTargetClass().getPackageName()))
+                .filteredOn(use -> !isValueType(use.getTargetClass()))
+                .isEmpty();
+    }
+
+    /** {@code Snapshot} is a class because it owns a file, but it is only the argument of {@code BackupStore}. */
+    private static boolean isValueType(JavaClass type) {
+        return type.isRecord() || type.isEnum() || type.isInterface() || type.isEquivalentTo(Snapshot.class);
+    }
+
+    @Test
+    void anInternalPackageHoldsAtLeastThreeTypes() {
+        assertThat(LIBRARY.that(INTERNAL).stream()
+                        .filter(PackagesTest::isSourceFile)
+                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
+                .isNotEmpty()
+                .allSatisfy((name, types) -> assertThat(types).as(name).isGreaterThanOrEqualTo(3));
+    }
+
+    private static boolean isSourceFile(JavaClass type) {
+        return type.isTopLevelClass() && !type.getSimpleName().equals("package-info");
     }
 
     /** A package and its internal packages form one unit, because the internal types use the public types that call them. */
@@ -130,9 +164,7 @@ class PackagesTest {
                 "clustercron.internal.election",
                 "membership.internal",
                 "lbmanager.internal.check",
-                "membership.internal.observe",
-                "etcdcluster",
-                "clustercron.internal.election");
+                "etcdcluster");
     }
 
     /** A signature of the API is frozen, so it must not name a type that can change in any version. */

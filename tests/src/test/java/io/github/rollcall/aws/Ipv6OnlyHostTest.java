@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.github.rollcall.aws.internal.config.AwsConfiguration;
-import io.github.rollcall.aws.internal.config.AwsEnvironment;
-import io.github.rollcall.aws.internal.config.BotoFiles;
+import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
+import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
+import io.github.rollcall.aws.internal.credentials.BotoFiles;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tool.ExitCode;

@@ -2,17 +2,17 @@ package io.github.rollcall.clustercron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.clustercron.internal.ClusterJobs;
-import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
-import io.github.rollcall.clustercron.internal.history.RunIdentity;
-import io.github.rollcall.clustercron.internal.slot.Slot;
-import io.github.rollcall.clustercron.internal.slot.SlotLength;
-import io.github.rollcall.clustercron.internal.store.JobStore;
+import io.github.rollcall.clustercron.internal.jobs.JobStore;
+import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
+import io.github.rollcall.clustercron.internal.run.Slot;
+import io.github.rollcall.clustercron.internal.run.SlotLength;
+import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.script.internal.ClusterJobs;
 import java.net.URI;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
-import io.github.rollcall.clustercron.internal.etcd.EtcdJobStore;
-import io.github.rollcall.clustercron.internal.history.RunIdentity;
+import io.github.rollcall.clustercron.internal.jobs.JobStore;
+import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
+import io.github.rollcall.clustercron.internal.jobs.SlotClaim;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
 import io.github.rollcall.clustercron.internal.run.RunResult;
-import io.github.rollcall.clustercron.internal.slot.Slot;
-import io.github.rollcall.clustercron.internal.store.JobStore;
-import io.github.rollcall.clustercron.internal.store.SlotClaim;
+import io.github.rollcall.clustercron.internal.run.Slot;
+import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.harness.EtcdProxy;

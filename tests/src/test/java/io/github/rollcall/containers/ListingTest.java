@@ -2,7 +2,7 @@ package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.containers.internal.drain.Listing;
+import io.github.rollcall.containers.internal.publish.Listing;
 import io.github.rollcall.containers.internal.rules.Publication;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
-import io.github.rollcall.etcd.internal.check.EtcdChecks;
+import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;

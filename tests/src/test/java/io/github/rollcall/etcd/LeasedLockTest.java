@@ -3,9 +3,9 @@ package io.github.rollcall.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.etcd.internal.lock.LeasedLock;
-import io.github.rollcall.etcd.internal.lock.LeasedLock.Acquired;
-import io.github.rollcall.etcd.internal.lock.LeasedLock.HeldBy;
+import io.github.rollcall.etcd.internal.LeasedLock;
+import io.github.rollcall.etcd.internal.LeasedLock.Acquired;
+import io.github.rollcall.etcd.internal.LeasedLock.HeldBy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
 import io.github.rollcall.tool.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

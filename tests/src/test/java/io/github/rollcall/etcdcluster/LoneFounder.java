@@ -4,9 +4,9 @@ import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
-import io.github.rollcall.etcdcluster.internal.decide.Origin;
-import io.github.rollcall.etcdcluster.internal.restore.RestoreChoice;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Origin;
+import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import java.util.Optional;
 
 /** The only instance of a group, which has no data and starts with {@code --restore latest}. No former member responds. */

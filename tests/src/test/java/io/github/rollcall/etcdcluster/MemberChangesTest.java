@@ -11,7 +11,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.FakeClock;

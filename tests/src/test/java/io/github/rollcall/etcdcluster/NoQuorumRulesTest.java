@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.internal.decide.Decision.Verdict;
+import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
 import io.github.rollcall.tool.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.rollcall.etcd.EtcdMembership;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.MemberDatabase;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
-import io.github.rollcall.etcdcluster.internal.observe.BootstrapOffer;
-import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
+import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.MemberDatabase;
+import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
+import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
+import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.tool.ExitCode;

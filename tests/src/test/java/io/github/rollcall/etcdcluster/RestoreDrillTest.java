@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
+import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;

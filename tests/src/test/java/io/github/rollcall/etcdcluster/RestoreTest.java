@@ -3,7 +3,7 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdEntry;
-import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
+import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.github.rollcall.etcdcluster.internal.decide.Decision;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.tool.ExitCode;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
-import io.github.rollcall.install.internal.bundle.RequiredLibc;
+import io.github.rollcall.install.internal.RequiredLibc;
 import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.install.internal.bundle.MavenArtifact;
+import io.github.rollcall.install.internal.MavenArtifact;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

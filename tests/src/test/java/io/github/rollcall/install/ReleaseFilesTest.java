@@ -7,7 +7,7 @@ import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
-import io.github.rollcall.install.internal.bundle.MavenArtifact;
+import io.github.rollcall.install.internal.MavenArtifact;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

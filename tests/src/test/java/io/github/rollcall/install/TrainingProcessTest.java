@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.install.internal.training.TrainingPlan;
+import io.github.rollcall.install.internal.TrainingPlan;
 import io.github.rollcall.tool.Log;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -22,7 +22,7 @@ import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;

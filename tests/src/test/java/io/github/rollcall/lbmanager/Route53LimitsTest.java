@@ -14,7 +14,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.DnsChanges;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
-import io.github.rollcall.membership.internal.observe.Propagation;
+import io.github.rollcall.membership.internal.Propagation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.github.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule.Premise;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule.Reading;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficState;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
+import io.github.rollcall.loadbalancer.internal.TrafficRule.Reading;
+import io.github.rollcall.loadbalancer.internal.TrafficState;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

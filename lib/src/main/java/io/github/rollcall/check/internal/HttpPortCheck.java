@@ -2,7 +2,7 @@ package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.HttpCall;
+import io.github.rollcall.tool.internal.HttpCall;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

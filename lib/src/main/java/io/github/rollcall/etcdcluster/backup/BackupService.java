@@ -17,7 +17,7 @@ import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Source;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.http.HttpUrls;
+import io.github.rollcall.tool.internal.HttpUrls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;

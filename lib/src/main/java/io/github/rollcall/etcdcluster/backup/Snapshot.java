@@ -2,10 +2,10 @@ package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.DamagedDatabaseException;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseCheck;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.DatabaseSummary;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.SnapshotDigest;
+import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
+import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
+import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
+import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

@@ -1,16 +1,16 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.check.AwsChecks;
+import io.github.rollcall.aws.internal.AwsChecks;
+import io.github.rollcall.aws.internal.MetadataChecks;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.ec2.internal.check.MetadataChecks;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.etcd.internal.check.EtcdChecks;
+import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.GroupChecks;
 import io.github.rollcall.etcdcluster.backup.BackupStore;

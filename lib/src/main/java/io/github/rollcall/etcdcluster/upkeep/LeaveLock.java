@@ -1,7 +1,7 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.etcd.internal.lock.LeasedLock;
+import io.github.rollcall.etcd.internal.LeasedLock;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;

@@ -7,7 +7,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdUrls;
-import io.github.rollcall.etcdcluster.upkeep.internal.health.ClusterSurvey.Roster;
+import io.github.rollcall.etcdcluster.upkeep.internal.ClusterSurvey.Roster;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.membership.BalancerKey;
-import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.membership.internal.DnsChangeLog;
 import java.util.Locale;
 import java.util.Objects;
 

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.AddressRecords;
+import io.github.rollcall.membership.internal.AddressRecords;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;

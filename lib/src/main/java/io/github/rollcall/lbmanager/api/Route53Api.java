@@ -1,12 +1,12 @@
 package io.github.rollcall.lbmanager.api;
 
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.aws.internal.polling.SingleAttempt;
+import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.membership.internal.observe.Route53Reads;
+import io.github.rollcall.membership.internal.Route53Reads;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.ArrayList;

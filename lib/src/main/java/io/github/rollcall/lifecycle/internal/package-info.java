@@ -1,2 +1,2 @@
-/** The clock and the threads on which an instance's lifecycle runs. */
+/** The one sequence by which an instance enters and leaves service, its ports, and the checks of hooks and notices. */
 package io.github.rollcall.lifecycle.internal;

@@ -9,7 +9,7 @@ import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.etcdcluster.backup.internal.snapshot.TestDatabase;
+import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.tool.ExitCode;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.Route53Reads;
+import io.github.rollcall.membership.internal.Route53Reads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;

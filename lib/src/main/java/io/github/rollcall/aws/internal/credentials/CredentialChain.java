@@ -1,11 +1,5 @@
 package io.github.rollcall.aws.internal.credentials;
 
-import io.github.rollcall.aws.internal.config.AwsConfiguration;
-import io.github.rollcall.aws.internal.config.AwsEnvironment;
-import io.github.rollcall.aws.internal.config.AwsFiles;
-import io.github.rollcall.aws.internal.config.AwsProfile;
-import io.github.rollcall.aws.internal.config.BotoFiles;
-import io.github.rollcall.aws.internal.config.Configured;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Setting;

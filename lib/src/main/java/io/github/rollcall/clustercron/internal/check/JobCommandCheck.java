@@ -2,9 +2,9 @@ package io.github.rollcall.clustercron.internal.check;
 
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.clustercron.internal.command.JobCommand;
-import io.github.rollcall.clustercron.internal.command.RemoteWork;
-import io.github.rollcall.clustercron.internal.command.SearchPath;
+import io.github.rollcall.clustercron.internal.run.JobCommand;
+import io.github.rollcall.clustercron.internal.run.RemoteWork;
+import io.github.rollcall.clustercron.internal.run.SearchPath;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;

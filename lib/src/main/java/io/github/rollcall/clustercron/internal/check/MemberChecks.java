@@ -1,7 +1,7 @@
 package io.github.rollcall.clustercron.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.check.Permission;
+import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
@@ -13,7 +13,7 @@ import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
-import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.TargetChecks;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import java.util.List;

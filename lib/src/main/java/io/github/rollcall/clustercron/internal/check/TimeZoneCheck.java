@@ -1,7 +1,7 @@
 package io.github.rollcall.clustercron.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.clustercron.internal.slot.SlotLength;
+import io.github.rollcall.clustercron.internal.run.SlotLength;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

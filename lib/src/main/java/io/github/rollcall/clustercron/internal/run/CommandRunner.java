@@ -1,7 +1,6 @@
 package io.github.rollcall.clustercron.internal.run;
 
 import io.github.rollcall.clustercron.internal.run.CommandSettings.Feature;
-import io.github.rollcall.clustercron.internal.slot.Slot;
 import io.github.rollcall.process.ChildProcess;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;

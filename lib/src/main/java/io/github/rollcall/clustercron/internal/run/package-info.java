@@ -1,2 +1,2 @@
-/** Runs the command of a job, and stops its processes. */
+/** One run of a job on this node: its slot, its command, its processes and its pings. */
 package io.github.rollcall.clustercron.internal.run;

@@ -1,18 +1,18 @@
 package io.github.rollcall.containers.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.check.Permission;
+import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
-import io.github.rollcall.loadbalancer.internal.check.DrainLimits;
-import io.github.rollcall.loadbalancer.internal.check.TargetCheck;
-import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.DrainLimits;
+import io.github.rollcall.loadbalancer.internal.TargetCheck;
+import io.github.rollcall.loadbalancer.internal.TargetChecks;
 import io.github.rollcall.membership.BalancerKey;
-import io.github.rollcall.membership.internal.observe.AwsMemberSource;
+import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.tool.ExitCode;
 import java.util.List;
 import java.util.Map;

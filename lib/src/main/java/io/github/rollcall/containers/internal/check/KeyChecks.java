@@ -9,7 +9,7 @@ import io.github.rollcall.containers.internal.rules.DnsRecords;
 import io.github.rollcall.containers.internal.rules.Host;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.etcd.internal.check.EtcdChecks;
+import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;

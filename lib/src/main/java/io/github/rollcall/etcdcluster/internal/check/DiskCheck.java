@@ -2,7 +2,7 @@ package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcdcluster.backup.Sizes;
-import io.github.rollcall.etcdcluster.internal.output.OutputFile;
+import io.github.rollcall.etcdcluster.internal.start.OutputFile;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;

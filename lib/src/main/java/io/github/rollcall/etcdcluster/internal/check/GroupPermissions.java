@@ -1,7 +1,7 @@
 package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.internal.check.Permission;
+import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;

@@ -2,10 +2,10 @@ package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcdcluster.backup.Backup;
-import io.github.rollcall.etcdcluster.internal.program.EtcdVersion;
-import io.github.rollcall.etcdcluster.internal.program.InstalledEtcd;
-import io.github.rollcall.etcdcluster.internal.program.RestoreCommand;
-import io.github.rollcall.etcdcluster.internal.program.VersionReport;
+import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
+import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
+import io.github.rollcall.etcdcluster.internal.start.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerKey;
-import io.github.rollcall.membership.internal.observe.MemberSource;
+import io.github.rollcall.membership.internal.MemberSource;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager.internal.check;
 
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.aws.internal.check.Permission;
+import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.ec2.InstanceIdentity;
@@ -13,8 +13,8 @@ import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
-import io.github.rollcall.loadbalancer.internal.check.TargetCheck;
-import io.github.rollcall.loadbalancer.internal.check.TargetChecks;
+import io.github.rollcall.loadbalancer.internal.TargetCheck;
+import io.github.rollcall.loadbalancer.internal.TargetChecks;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.lbmanager.internal.reconcile.RecordSetUpdate;
-import io.github.rollcall.lbmanager.internal.status.HealthCache;
+import io.github.rollcall.lbmanager.internal.replica.HealthCache;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.RollcallException;

@@ -4,7 +4,7 @@ import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.internal.keys.SimilarPaths;
-import io.github.rollcall.lbmanager.internal.status.ManagerStatus;
+import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Set;

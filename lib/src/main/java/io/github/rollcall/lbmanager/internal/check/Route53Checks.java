@@ -2,13 +2,13 @@ package io.github.rollcall.lbmanager.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.aws.internal.check.Permission;
+import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.AddressRecords;
+import io.github.rollcall.membership.internal.AddressRecords;
 import io.github.rollcall.tool.ExitCode;
 import java.util.ArrayList;
 import java.util.List;

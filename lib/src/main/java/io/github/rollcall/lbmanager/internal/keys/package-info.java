@@ -1,2 +1,2 @@
-/** Indexes the keys in etcd by load balancer, and finds keys that have no effect. */
+/** Indexes the keys in etcd by load balancer, finds keys that have no effect, and imports keys from etcd's v2 API. */
 package io.github.rollcall.lbmanager.internal.keys;

@@ -15,7 +15,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Mana
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.membership.internal.observe.Propagation;
+import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;

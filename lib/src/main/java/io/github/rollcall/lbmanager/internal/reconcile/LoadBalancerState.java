@@ -6,7 +6,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Management;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Reliability;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;

@@ -3,7 +3,7 @@ package io.github.rollcall.lbmanager.internal.reconcile;
 import io.github.rollcall.lbmanager.DesiredMembers;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.DnsChangeLog;
+import io.github.rollcall.membership.internal.DnsChangeLog;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Collection;
 import java.util.Map;

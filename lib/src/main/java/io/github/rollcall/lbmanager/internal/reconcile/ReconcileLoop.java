@@ -5,7 +5,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.api.RequestBudget;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager.internal.reconcile;
 
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.membership.internal.observe.Propagation;
+import io.github.rollcall.membership.internal.Propagation;
 import org.jspecify.annotations.NullMarked;
 
 /**

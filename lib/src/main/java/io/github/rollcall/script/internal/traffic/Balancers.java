@@ -11,7 +11,7 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.retry.Retry;
+import io.github.rollcall.tool.internal.Retry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.retry.Retry;
+import io.github.rollcall.tool.internal.Retry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.github.rollcall.script.internal.traffic;
 import io.github.rollcall.script.internal.traffic.Target.Origin;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.exit.ExitWatch;
+import io.github.rollcall.tool.internal.ExitWatch;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;

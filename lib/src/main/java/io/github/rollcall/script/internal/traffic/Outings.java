@@ -15,7 +15,7 @@ import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.retry.Retry;
+import io.github.rollcall.tool.internal.Retry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

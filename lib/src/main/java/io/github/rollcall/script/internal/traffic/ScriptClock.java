@@ -1,8 +1,8 @@
 package io.github.rollcall.script.internal.traffic;
 
-import io.github.rollcall.lifecycle.internal.Timeline;
-import io.github.rollcall.loadbalancer.internal.traffic.PollLoop;
-import io.github.rollcall.tool.internal.retry.Retry;
+import io.github.rollcall.loadbalancer.internal.PollLoop;
+import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;

@@ -1,17 +1,17 @@
 package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.loadbalancer.internal.traffic.HealthSource;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficRule;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficState;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch;
-import io.github.rollcall.loadbalancer.internal.traffic.TrafficWatch.Cause;
-import io.github.rollcall.loadbalancer.internal.traffic.WaitResult;
+import io.github.rollcall.loadbalancer.internal.HealthSource;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficState;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch.Cause;
+import io.github.rollcall.loadbalancer.internal.WaitResult;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.retry.Retry;
+import io.github.rollcall.tool.internal.Retry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.github.rollcall.clustercron.internal.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.check.internal.Finding;
-import io.github.rollcall.clustercron.internal.slot.SlotLength;
+import io.github.rollcall.clustercron.internal.run.SlotLength;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.tool.internal.http.HttpUrls;
+import io.github.rollcall.tool.internal.HttpUrls;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,46 @@
+package io.github.rollcall.aws.internal;
+
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Compares this host's clock with the {@code Date} header of a response from AWS. */
+@NullMarked
+final class ClockCheck {
+    private static final Duration TOLERATED = Duration.ofSeconds(5);
+
+    /** AWS can reject a request whose signature is older than this. */
+    private static final Duration REJECTED = Duration.ofMinutes(5);
+
+    private static final String REMEDY =
+            "synchronize the clock, for example with chrony and the Amazon Time Sync Service";
+
+    private ClockCheck() {}
+
+    /** AWS wrote the header between the two local times, so only the distance from that interval counts. */
+    static Finding compare(Optional<String> date, Instant sent, Instant received) {
+        Instant aws;
+        try {
+            aws = DateTimeFormatter.RFC_1123_DATE_TIME.parse(date.orElse(""), Instant::from);
+        } catch (DateTimeParseException e) {
+            return Finding.notChecked("STS did not report its time");
+        }
+        boolean isBehind = aws.isAfter(received);
+        // The header has whole seconds, so the true time is up to one second later.
+        Duration skew = isBehind ? Duration.between(received, aws) : Duration.between(aws.plusSeconds(1), sent);
+        if (skew.compareTo(TOLERATED) <= 0) {
+            return Finding.ok("agrees with the clock of AWS");
+        }
+        String detail = Durations.format(Duration.ofSeconds(skew.toSeconds())) + (isBehind ? " behind" : " ahead of")
+                + " the clock of AWS";
+        return skew.compareTo(REJECTED) < 0
+                ? Finding.warning(detail, REMEDY)
+                : Finding.failed(ExitCode.REFUSED, detail, REMEDY);
+    }
+}

@@ -1,0 +1,132 @@
+package io.github.rollcall.aws.internal.credentials;
+
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.IniFile;
+import io.github.rollcall.tool.IniFile.Section;
+import io.github.rollcall.tool.IniFile.Setting;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The shared config and credentials files, read as the AWS CLI reads them. The SDK's parser is not used, because it
+ * ignores names in upper case and rejects indented lines. Instances are immutable snapshots.
+ */
+@NullMarked
+public final class AwsFiles {
+    private final AwsEnvironment environment;
+    private final List<String> unreadable = new ArrayList<>();
+    private final Path configPath;
+    private final Path credentialsPath;
+    private final List<Section> config;
+    private final List<Section> credentials;
+
+    /**
+     * Reads both files. A missing file is empty.
+     *
+     * @throws RollcallException if a file is too large or malformed
+     */
+    public AwsFiles(AwsEnvironment environment) {
+        this.environment = environment;
+        configPath = path(environment, "AWS_CONFIG_FILE", "~/.aws/config");
+        credentialsPath = path(environment, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials");
+        config = read(configPath, unreadable);
+        credentials = read(credentialsPath, unreadable);
+    }
+
+    /** Returns the variable that selects a profile, if one is set. */
+    public Optional<String> profileVariable() {
+        return List.of("AWS_PROFILE", "AWS_DEFAULT_PROFILE").stream()
+                .filter(name -> environment.get(name).isPresent())
+                .findFirst();
+    }
+
+    public String selectedName() {
+        return profileVariable().flatMap(environment::get).orElse("default");
+    }
+
+    /** Returns the selected profile, which has no settings if it does not exist. */
+    public AwsProfile selected() {
+        return profile(selectedName()).orElseGet(() -> new AwsProfile(selectedName(), Map.of(), Map.of()));
+    }
+
+    public Optional<AwsProfile> profile(String name) {
+        Optional<Map<String, Setting>> inConfig = merged(
+                config, header -> isHeader(header, "profile", name) || (name.equals("default") && header.equals(name)));
+        Optional<Map<String, Setting>> inCredentials = merged(credentials, name::equals);
+        return inConfig.isEmpty() && inCredentials.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new AwsProfile(name, inConfig.orElse(Map.of()), inCredentials.orElse(Map.of())));
+    }
+
+    /** Returns the settings of a section {@code [services NAME]}. */
+    public Optional<Map<String, Setting>> services(String name) {
+        return merged(config, header -> isHeader(header, "services", name));
+    }
+
+    /**
+     * Fails if a file exists but could not be read, because it may configure an identity.
+     *
+     * @throws RollcallException with {@link ExitCode#CONFIG}
+     */
+    public void requireReadable() {
+        if (!unreadable.isEmpty()) {
+            throw new RollcallException(ExitCode.CONFIG, unreadable.get(0));
+        }
+    }
+
+    /** Returns the names of both files, for messages. */
+    public String names() {
+        return configPath + " or " + credentialsPath;
+    }
+
+    private static Path path(AwsEnvironment environment, String variable, String usual) {
+        return environment.path(variable, environment.get(variable).orElse(usual));
+    }
+
+    private static List<Section> read(Path file, List<String> unreadable) {
+        // The home directory of a service user often does not exist or is not accessible.
+        if (!Files.exists(file) || Files.isDirectory(file)) {
+            return List.of();
+        }
+        try {
+            return IniFile.read(file).sections();
+        } catch (IOException e) {
+            unreadable.add("cannot read " + file + ": " + RollcallException.reason(e));
+            return List.of();
+        }
+    }
+
+    /** Merges the matching sections over the {@code [DEFAULT]} section, or returns empty if no section matches. */
+    private static Optional<Map<String, Setting>> merged(List<Section> sections, Predicate<String> matches) {
+        Map<String, Setting> defaults = new HashMap<>();
+        Map<String, Setting> own = new HashMap<>();
+        boolean isFound = false;
+        for (Section section : sections) {
+            if (section.name().equals(IniFile.DEFAULTS)) {
+                defaults.putAll(section.settings());
+            } else if (matches.test(section.name())) {
+                own.putAll(section.settings());
+                isFound = true;
+            }
+        }
+        defaults.putAll(own);
+        return isFound ? Optional.of(defaults) : Optional.empty();
+    }
+
+    /** Matches a header such as {@code profile name}, in which the name may be quoted. */
+    private static boolean isHeader(String header, String kind, String name) {
+        String[] words = header.split("\\s+", 2);
+        return words.length == 2
+                && words[0].equals(kind)
+                && List.of(name, '"' + name + '"', "'" + name + "'").contains(words[1]);
+    }
+}

@@ -1,2 +1,0 @@
-/** Keeps slots, locks, history and pauses in etcd. */
-package io.github.rollcall.clustercron.internal.etcd;

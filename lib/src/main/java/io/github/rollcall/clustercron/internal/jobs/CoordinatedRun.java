@@ -1,0 +1,211 @@
+package io.github.rollcall.clustercron.internal.jobs;
+
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One run of a job that uses a store. It checks the pause, takes the lock and the slot, runs the command and records the result.
+ * Not thread-safe.
+ */
+@NullMarked
+public final class CoordinatedRun {
+    /** What a node waits for before it takes the job. The master waits for nothing. */
+    public record Turn(Instant opensAt, BooleanSupplier isEligible) {
+        public static final Turn NOW = new Turn(Instant.EPOCH, () -> true);
+    }
+
+    /** Whether the store lets this node use the job's keys beside its slots. */
+    private enum Access {
+        ALLOWED,
+        SLOTS_ONLY
+    }
+
+    private final JobStore store;
+    private final JobPlan plan;
+    private final RunIdentity identity;
+    private final Optional<SlotClaim> claim;
+    private final Optional<JobStore.Lock> lock;
+    private final Shutdown shutdown;
+    private final Timeline timeline;
+    private final Log log = Log.of("clustercron");
+    private Access access = Access.ALLOWED;
+    private Optional<RunReporter> reporter = Optional.empty();
+
+    public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown, Timeline timeline) {
+        this.timeline = timeline;
+        this.store = store;
+        this.plan = plan;
+        this.shutdown = shutdown;
+        RunIdentity run = RunIdentity.create(plan.job(), instance);
+        identity = run;
+        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, shutdown, timeline));
+        lock = plan.isExclusive() ? Optional.of(store.lock(run)) : Optional.empty();
+    }
+
+    /**
+     * Runs the command if the store allows it.
+     *
+     * @param command runs the command, and is given the check to make before each retry
+     * @return empty if the run was skipped
+     * @throws RollcallException if the store fails before the command starts; it is never thrown afterwards
+     */
+    public Optional<RunResult> run(Turn turn, Function<BooleanSupplier, RunResult> command) {
+        boolean isAdmitted = false;
+        try {
+            isAdmitted = admit(turn);
+        } finally {
+            if (!isAdmitted) {
+                release(despiteSignals());
+            }
+        }
+        if (!isAdmitted) {
+            return Optional.empty();
+        }
+        reporter.ifPresent(RunReporter::started);
+        Supplier<RunResult> attempts = () -> command.apply(this::mayRetry);
+        RunResult result = claim.map(c -> c.run(attempts)).orElseGet(attempts);
+
+        // These steps share one deadline, so an outage delays the exit only once.
+        Retry retry = despiteSignals();
+        release(retry);
+        claim.ifPresent(c -> runOrWarn(retry, "could not record the end of the run", () -> c.recordEnd(result)));
+        reporter.ifPresent(r -> r.ended(result, retry));
+        return Optional.of(result);
+    }
+
+    /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */
+    private boolean openHistory() {
+        if (access == Access.SLOTS_ONLY) {
+            return true;
+        }
+        Instant start = timeline.instant().truncatedTo(ChronoUnit.MILLIS);
+        Recording recording = plan.recordingAt(start);
+        JobStore.Recorder recorder = store.recorder(identity, start, plan.slot(), recording);
+        reporter = Optional.of(new RunReporter(recorder, timeline));
+        Optional<SlotRun> repeated =
+                recording.slotRun().flatMap(run -> lastSlotRun(recorder).filter(run::repeats));
+        repeated.ifPresent(earlier -> {
+            // The claim stays, so that the job does not run in this slot after the earlier slot has ended.
+            claim.ifPresent(SlotClaim::keep);
+            log.warn(
+                    "not run: the command has already run in this slot with another --slot or --time-zone",
+                    "job",
+                    identity.job(),
+                    "started",
+                    earlier.started());
+        });
+        return repeated.isEmpty();
+    }
+
+    /** The store has confirmed the claim, so a history that cannot be read does not prevent the run. */
+    private Optional<SlotRun> lastSlotRun(JobStore.Recorder recorder) {
+        try {
+            return recorder.readStatus().map(JobStatus::lastSlotRun);
+        } catch (RollcallException e) {
+            log.warn("could not read the job's last run: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
+    private boolean admit(Turn turn) {
+        boolean standsBy = turn.opensAt().isAfter(timeline.instant());
+        if (standsBy && isPausedAsFarAsKnown()) {
+            return false;
+        }
+        return claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)
+                && turn.isEligible().getAsBoolean()
+                && !isPaused(retry())
+                && lock.map(l -> retry().get(l::acquire)).orElse(true)
+                && claim.map(SlotClaim::claim).orElse(true)
+                && openHistory()
+                && holdsLock()
+                && !shutdown.isRequested();
+    }
+
+    private boolean holdsLock() {
+        return lock.map(l -> retry().get(l::isHeld)).orElse(true);
+    }
+
+    /** A retry needs the lock if there is one. Otherwise an outage of the store does not prevent it. */
+    private boolean mayRetry() {
+        try {
+            return !isPausedAsFarAsKnown() && holdsLock();
+        } catch (RollcallException e) {
+            log.error("not retried: the lock cannot be confirmed: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Returns false if the store does not respond after a brief retry. */
+    private boolean isPausedAsFarAsKnown() {
+        try {
+            return isPaused(JobStore.retry(Duration.ofSeconds(1), shutdown));
+        } catch (RollcallException e) {
+            log.debug("could not check whether the job is paused: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean isPaused(Retry retry) {
+        if (access == Access.SLOTS_ONLY) {
+            return false;
+        }
+        boolean isPaused;
+        try {
+            isPaused = retry.get(() -> store.isPaused(identity.job()));
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED || claim.isEmpty() || !store.allowsSlotsOnly()) {
+                throw e;
+            }
+            // An etcd role that was written for version 0.2.0 may allow only the slots of one job.
+            log.warn("history and pause are not available; allow the etcd user to read and write /clustercron/: "
+                    + e.getMessage());
+            access = Access.SLOTS_ONLY;
+            return false;
+        }
+        if (isPaused) {
+            log.info("not run: the job is paused", "job", identity.job());
+        }
+        return isPaused;
+    }
+
+    private void release(Retry retry) {
+        claim.ifPresent(c -> runOrWarn(retry, "could not release the slot", c::releaseIfUnused));
+        lock.ifPresent(l -> runOrWarn(retry, "could not release the lock, which will expire", l::release));
+    }
+
+    private Retry retry() {
+        return JobStore.retry(JobStore.USUAL_RETRY, shutdown);
+    }
+
+    /** A signal does not stop the requests that record or release something. */
+    private Retry despiteSignals() {
+        return retry().clock(timeline::nanoTime, delay -> {
+            timeline.await(delay);
+            return true;
+        });
+    }
+
+    /** Sends a request whose failure must not change the result of the job. */
+    private void runOrWarn(Retry retry, String warning, Runnable request) {
+        try {
+            retry.run(request);
+        } catch (RollcallException e) {
+            log.warn(warning + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.github.rollcall.clustercron.internal.jobs;
+
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.tool.Printable;
+import org.jspecify.annotations.NullMarked;
+
+/** Reports whether a job is paused, for {@code --check}. */
+@NullMarked
+public final class PauseCheck {
+    private PauseCheck() {}
+
+    /** Returns the finding for a pause that could be read. */
+    public static Finding of(String job, boolean isPaused) {
+        return isPaused
+                ? Finding.warning(
+                        Printable.quote(job) + " is paused, so no node runs it",
+                        "run 'clustercron resume' with its name")
+                : Finding.ok(Printable.quote(job) + " is not paused");
+    }
+}

@@ -1,0 +1,116 @@
+package io.github.rollcall.clustercron.internal.jobs;
+
+import static java.util.Collections.max;
+import static java.util.Collections.min;
+
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.run.Slot;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Shutdown;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One run's claim to a {@link Slot}. The command may start only after the store has acknowledged the claim, and from then on no
+ * other node takes the slot. Not thread-safe.
+ */
+@NullMarked
+public final class SlotClaim {
+    /** Giving up on a claim that the store may have accepted loses the slot for all nodes, so it is retried for longer. */
+    private static final Duration RETRY_CLAIM_FOR = Duration.ofMinutes(1);
+
+    private static final Duration STANDBY_POLL = Duration.ofSeconds(2);
+
+    private final JobStore store;
+    private final Slot slot;
+    private final JobStore.Claim claim;
+    private final Shutdown shutdown;
+    private final InstantSource clock;
+    private final Log log = Log.of("clustercron");
+    private boolean isReleasable;
+
+    public SlotClaim(JobStore store, Slot slot, RunIdentity run, Shutdown shutdown, InstantSource clock) {
+        this.clock = clock;
+        this.store = store;
+        this.slot = slot;
+        this.claim = store.claim(slot, run);
+        this.shutdown = shutdown;
+    }
+
+    /** Polls the slot until the given time. Returns false as soon as another node has the slot or a signal arrives. */
+    public boolean isFreeUntil(Instant opensAt) {
+        while (true) {
+            Duration left = max(List.of(Duration.ZERO, Duration.between(clock.instant(), opensAt)));
+            Optional<String> holder =
+                    JobStore.retry(left.plus(JobStore.USUAL_RETRY), shutdown).get(() -> store.holderOf(slot));
+            if (holder.isPresent() || left.isZero()) {
+                holder.ifPresent(this::logTaken);
+                return holder.isEmpty();
+            }
+            if (!shutdown.sleepUnlessStopped(min(List.of(left, STANDBY_POLL)))) {
+                return false;
+            }
+        }
+    }
+
+    private void logTaken(String by) {
+        log.info(
+                "not run: the slot is taken",
+                "job",
+                slot.job(),
+                "slot",
+                slot.span().begin(),
+                "by",
+                by);
+    }
+
+    /**
+     * Claims the slot if it is free.
+     *
+     * @return false if another run has the slot
+     * @throws RollcallException if the store does not respond
+     */
+    public boolean claim() {
+        Duration retryFor =
+                min(List.of(Duration.between(clock.instant(), slot.span().latestStart()), RETRY_CLAIM_FOR));
+        isReleasable = true;
+        Optional<String> other = JobStore.retry(retryFor, shutdown).get(claim::take);
+        other.ifPresent(this::logTaken);
+        return other.isEmpty();
+    }
+
+    /** Leaves the claimed slot taken although this run does not start the command. */
+    void keep() {
+        isReleasable = false;
+    }
+
+    /** Runs the command in the claimed slot. The slot can be released afterwards only if the command did not start. */
+    public RunResult run(Supplier<RunResult> command) {
+        // If the JVM throws an Error, the command may have started, so the slot must stay taken.
+        isReleasable = false;
+        log.info("claimed the slot", "job", slot.job(), "slot", slot.span().begin());
+        RunResult result = command.get();
+        isReleasable = !result.hasStarted();
+        return result;
+    }
+
+    /** Notes the result in the claim. It makes one attempt. */
+    public void recordEnd(RunResult result) {
+        if (result.hasStarted()) {
+            claim.recordEnd(result);
+        }
+    }
+
+    /** Frees the slot for other nodes if this run claimed it and did not start the command. It makes one attempt. */
+    public void releaseIfUnused() {
+        if (isReleasable) {
+            claim.release();
+            isReleasable = false;
+        }
+    }
+}

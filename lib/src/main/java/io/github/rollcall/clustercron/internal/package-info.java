@@ -1,2 +1,0 @@
-/** The parts of clustercron that other packages of the library use. */
-package io.github.rollcall.clustercron.internal;

@@ -1,0 +1,231 @@
+package io.github.rollcall.clustercron.internal.run;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A command as one line of text, which may have been copied from a crontab. systemd splits such a line into words and interprets
+ * nothing but quotes and backslashes. A character such as {@code ;} can therefore be meant for a shell, or be an argument that has
+ * always worked, as in {@code cut -d ; -f 1}. This class tells the two apart.
+ */
+@NullMarked
+final class ShellLine {
+    private static final Pattern QUOTED = Pattern.compile("(?s)\\\\.|'[^']*+'|\"(?:\\\\.|[^\"\\\\])*+\"");
+
+    /** Separates two commands. */
+    private static final Pattern SEPARATOR = Pattern.compile("&&|\\|\\||\\|&?|;|(?<![<>])&(?!>)");
+
+    private static final Pattern REDIRECTION = Pattern.compile("(&>>?|>>?|<)\\s*+([^\\s;|<>]++)(?!>)");
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\([^)]*\\)|`[^`]+`");
+    private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*");
+
+    /** A shell would interpret this text, but it can also be an argument. */
+    private static final Pattern DOUBTFUL =
+            Pattern.compile("&&|[;|<>]|(?<!\\S)[&#](?!\\S)|(?<!\\S)~/|\\$\\{?[A-Za-z_]\\w*}?");
+
+    private static final Pattern OPTION_BEFORE = Pattern.compile("\\s-\\S++\\s*+\\S*+$|\\s-$");
+    private static final Pattern END_OF_EXEC = Pattern.compile("(\\s-(?:exec|ok)(?:dir)?\\s[^;]*\\s);(?!\\S)");
+
+    private static final Pattern URL_QUERY = Pattern.compile("://[^\\s;|<>?]*+\\?[^\\s;|<>]*+");
+    private static final Pattern QUOTED_SUBSTITUTION = Pattern.compile("(?s)\".*?(?<!\\\\)(\\$\\(|`).*");
+    private static final Pattern SCRIPT_OPTION_BEFORE = Pattern.compile("\\s-[a-z]*c\\s++$");
+
+    /** These words precede a command. */
+    private static final Set<String> KEYWORDS =
+            Set.of("!", "{", "if", "then", "elif", "else", "while", "until", "do", "exec", "time");
+
+    private static final Set<String> BUILT_IN = Set.of(
+            ".",
+            ":",
+            "}",
+            "alias",
+            "break",
+            "case",
+            "cd",
+            "command",
+            "continue",
+            "done",
+            "esac",
+            "eval",
+            "exit",
+            "export",
+            "fi",
+            "for",
+            "read",
+            "set",
+            "source",
+            "trap",
+            "type",
+            "ulimit",
+            "umask",
+            "unset",
+            "wait");
+
+    private final String text;
+    private final SearchPath path;
+
+    /** The text, in which each character that is certainly an argument is replaced by an underscore. */
+    private final String bare;
+
+    /** The text, with a backslash before each unquoted operator that is an argument. systemd removes those of the user. */
+    private final String escaped;
+
+    ShellLine(String text, SearchPath path) {
+        this.text = text;
+        this.path = path;
+        String unquoted = QUOTED.matcher(text)
+                .replaceAll(quoted -> "_".repeat(quoted.group().length()));
+        String withUrls = URL_QUERY
+                .matcher(unquoted)
+                .replaceAll(query -> Matcher.quoteReplacement(query.group().replaceAll("(?<!&)&(?=\\w)", "_")));
+        this.bare = END_OF_EXEC.matcher(withUrls).replaceAll("$1_");
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            line.append(bare.charAt(i) == unquoted.charAt(i) ? "" : "\\").append(text.charAt(i));
+        }
+        this.escaped = line.toString();
+    }
+
+    /** Returns the first piece of text that only a shell can interpret. */
+    Optional<String> syntax() {
+        return SEPARATOR
+                .matcher(bare)
+                .results()
+                .filter(this::separatesCommands)
+                .map(MatchResult::group)
+                .findFirst()
+                .or(() -> REDIRECTION
+                        .matcher(bare)
+                        .results()
+                        .filter(this::redirects)
+                        .map(match -> match.group(1))
+                        .findFirst())
+                .or(() -> SUBSTITUTION
+                        .matcher(bare)
+                        .results()
+                        .map(match -> match.group().startsWith("`") ? "`" : "$(")
+                        .findFirst())
+                .or(() -> Optional.of("=").filter(any -> startsWithAssignment()));
+    }
+
+    /** Returns the first piece of text that a shell would interpret, but that can also be an argument. */
+    Optional<String> doubtfulSyntax() {
+        return DOUBTFUL.matcher(bare)
+                .results()
+                .map(MatchResult::group)
+                .findFirst()
+                .or(this::quotedSubstitution);
+    }
+
+    /** Finds {@code "$(...)"}, which cron would expand, unless it is the script of {@code sh -c}. */
+    private Optional<String> quotedSubstitution() {
+        return QUOTED.matcher(text)
+                .results()
+                .filter(quoted -> !SCRIPT_OPTION_BEFORE
+                        .matcher(bare)
+                        .region(0, quoted.start())
+                        .find())
+                .flatMap(quoted ->
+                        QUOTED_SUBSTITUTION.matcher(quoted.group()).results().filter(match -> match.start() == 0))
+                .map(match -> match.group(1))
+                .findFirst();
+    }
+
+    /** Returns the command that lets a shell run this line. */
+    List<String> inShell() {
+        // The job must stay in the foreground, or its result would be unknown.
+        String line = bare.matches("(?s).*[^&]&")
+                ? escaped.substring(0, escaped.length() - 1).strip()
+                : escaped;
+        // A single command replaces the shell, so that its own exit code counts after a signal.
+        boolean isSingle = commands().size() == 1
+                && programs().size() == 1
+                && text.startsWith(programs().get(0) + " ");
+        // A POSIX shell would start the command in the background at '&>', and then report success.
+        String shell = bare.contains("&>") || bare.contains("|&") ? "/bin/bash" : "/bin/sh";
+        return List.of(shell, "-c", isSingle ? "exec " + line : line);
+    }
+
+    /** Returns the words of each command of the line. Quotes are kept, and assignments and keywords are dropped. */
+    List<List<String>> commands() {
+        List<List<String>> commands = new ArrayList<>();
+        int start = 0;
+        for (MatchResult separator : SEPARATOR.matcher(bare).results().toList()) {
+            commands.add(words(start, separator.start()));
+            start = separator.end();
+        }
+        commands.add(words(start, bare.length()));
+        commands.removeIf(List::isEmpty);
+        return commands;
+    }
+
+    /** Returns the programs that the line starts, as far as their names do not depend on an earlier command. */
+    List<String> programs() {
+        boolean mayChangePath = bare.matches("(?s)(.*[\\s;&|(])?(PATH=|\\.\\s|source\\s|case\\s).*");
+        return commands().stream()
+                .map(words -> words.get(0))
+                .filter(name -> name.matches("/[\\w./+-]+") || (!mayChangePath && name.matches("\\w[\\w.+-]*")))
+                .filter(name -> !BUILT_IN.contains(name))
+                .distinct()
+                .toList();
+    }
+
+    private List<String> words(int from, int to) {
+        return Pattern.compile("[^\\s(]\\S*")
+                .matcher(bare)
+                .region(from, to)
+                .results()
+                .map(word -> text.substring(word.start(), word.end()))
+                .dropWhile(word ->
+                        KEYWORDS.contains(word) || ASSIGNMENT.matcher(word).matches())
+                .toList();
+    }
+
+    private boolean startsWithAssignment() {
+        String first = bare.split("\\s", 2)[0];
+        return ASSIGNMENT.matcher(first).matches() && !path.hasProgram(first);
+    }
+
+    private boolean separatesCommands(MatchResult separator) {
+        String operator = separator.group();
+        String next = text.substring(separator.end()).strip().split("[\\s;&|<>]", 2)[0];
+        if (next.isEmpty() || next.startsWith("-")) {
+            return false;
+        }
+        boolean isCommand =
+                BUILT_IN.contains(next) || KEYWORDS.contains(next) || next.startsWith("(") || path.hasProgram(next);
+        boolean isValue = followsOption(separator.start());
+        if (!isSpace(separator.start() - 1) && !isSpace(separator.end())) {
+            // Within a word, these characters are usual in URLs and regular expressions.
+            return isCommand && (operator.equals("&&") || (!isValue && !operator.equals("&")));
+        }
+        // A misspelled or missing program must fail the job instead of becoming an argument.
+        return isCommand || operator.length() == 2 || (!isValue && (operator.equals("|") || next.matches("[.~]?/.*")));
+    }
+
+    private boolean redirects(MatchResult redirection) {
+        String target = redirection.group(2);
+        if (target.matches("(/|&[0-9-]).*")) {
+            return true;
+        }
+        String before = bare.substring(0, redirection.start());
+        boolean startsWord = before.matches("(?s).*\\s[0-9]?");
+        boolean isFile = target.matches("[$~_].*|.*[./][A-Za-z].*");
+        return startsWord && (isFile || (!followsOption(redirection.start()) && !target.matches("[=0-9-].*")));
+    }
+
+    /** Returns true if a position is in an option, or in the word after an option. */
+    private boolean followsOption(int position) {
+        return OPTION_BEFORE.matcher(bare).region(0, position).find();
+    }
+
+    private boolean isSpace(int position) {
+        return position < 0 || position >= bare.length() || Character.isWhitespace(bare.charAt(position));
+    }
+}

@@ -1,0 +1,50 @@
+package io.github.rollcall.clustercron.internal.stores;
+
+import io.github.rollcall.check.internal.Checklist;
+import io.github.rollcall.check.internal.Fact;
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.clustercron.internal.jobs.JobPlan;
+import io.github.rollcall.clustercron.internal.jobs.PauseCheck;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.internal.EtcdChecks;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks the access to the keys of one job. */
+@NullMarked
+public final class EtcdStoreChecks {
+    private static final String PAUSE = "pause";
+
+    private EtcdStoreChecks() {}
+
+    /** Adds the rows. The probe keys have leases, and names that no slot, lock or run can have. */
+    public static void add(Checklist list, Fact<EtcdConnection> etcd, JobPlan plan) {
+        if (plan.slot().isPresent()) {
+            String slots = "/clustercron/" + plan.job() + "/";
+            EtcdChecks.read(list, etcd, slots);
+            EtcdChecks.write(list, etcd, slots);
+        }
+        list.group(PAUSE, etcd, (group, connection) -> addPauseAndHistory(group, connection, plan));
+    }
+
+    private static void addPauseAndHistory(Checklist list, EtcdConnection etcd, JobPlan plan) {
+        try {
+            list.report(PAUSE, PauseCheck.of(plan.job(), new EtcdJobStore(etcd).isPaused(plan.job())));
+        } catch (RollcallException e) {
+            if (e.exit() != ExitCode.REFUSED) {
+                throw e;
+            }
+            Finding denied = Finding.failed(
+                    e.exit(), e.problem(), "etcdctl role grant-permission ROLE --prefix=true readwrite /clustercron/");
+            if (plan.slot().isPresent() && !plan.isExclusive()) {
+                list.report(PAUSE, denied.orWarning("the job runs, but ignores a pause and records no history"));
+                return;
+            }
+            list.report(PAUSE, denied);
+        }
+        JobKeys keys = JobKeys.of(plan.job());
+        EtcdChecks.write(list, Fact.of(etcd), keys.prefix());
+        EtcdChecks.write(list, Fact.of(etcd), keys.historyPrefix());
+    }
+}

@@ -1,2 +1,0 @@
-/** Names etcd's alarms. */
-package io.github.rollcall.etcd.internal.alarm;

@@ -1,2 +1,0 @@
-/** A lock in etcd that expires if its holder dies. */
-package io.github.rollcall.etcd.internal.lock;

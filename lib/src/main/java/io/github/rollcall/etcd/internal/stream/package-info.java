@@ -1,2 +1,0 @@
-/** Reads long streams of responses from etcd. */
-package io.github.rollcall.etcd.internal.stream;

@@ -1,2 +1,0 @@
-/** Checks the access to the backup store. */
-package io.github.rollcall.etcdcluster.backup.internal.check;

@@ -1,2 +1,0 @@
-/** Finds the installed etcd programs and their versions. */
-package io.github.rollcall.etcdcluster.internal.program;

@@ -1,2 +1,0 @@
-/** Chooses the backup that a new cluster starts with. */
-package io.github.rollcall.etcdcluster.internal.restore;

@@ -1,0 +1,207 @@
+package io.github.rollcall.etcdcluster.internal.start;
+
+import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The next step for a node, and the reason for it. Immutable.
+ *
+ * <p>Each implementation has exactly one {@link Verdict}, so that a switch expression over {@link #verdict()} is checked for
+ * exhaustiveness on Java 17, which has no patterns in switches.
+ */
+@NullMarked
+public sealed interface Decision {
+    /** The kinds of decision, under the names that appear in the log. */
+    enum Verdict {
+        NEW,
+        RESTORE,
+        REJOIN,
+        RESTART,
+        JOIN,
+        UPDATE_PEER_URL,
+        EJECT,
+        REPLACE,
+        LEAVE,
+        PROMOTE,
+        DONE,
+        WAIT,
+        REFUSE;
+
+        @Override
+        public String toString() {
+            return this == UPDATE_PEER_URL ? "update peer URL" : name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    Verdict verdict();
+
+    String reason();
+
+    /** Returns the exit code if this decision is final. It is 0 unless the node has to wait or is refused. */
+    default int exit() {
+        return ExitCode.OK;
+    }
+
+    /** Start etcd as a founder of an empty cluster. */
+    record New(String reason, String initialCluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.NEW;
+        }
+    }
+
+    /** Restore a backup, and start etcd as a founder of a cluster with that data. */
+    record Restore(String reason, String initialCluster, Origin.FromBackup origin) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.RESTORE;
+        }
+    }
+
+    /** Start etcd as the member that is already listed and has never started. */
+    record Rejoin(String reason, EtcdMembership cluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.REJOIN;
+        }
+    }
+
+    /** Start etcd with the existing data. */
+    record Restart(String reason, String initialCluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.RESTART;
+        }
+    }
+
+    /** Add this node to the cluster. */
+    record Join(String reason, EtcdMembership cluster) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.JOIN;
+        }
+    }
+
+    /** A change to one listed member. */
+    sealed interface Change extends Decision {
+        EtcdMember member();
+    }
+
+    /** Correct the peer URL of this node's member, so that the other members reach it again. */
+    record UpdatePeerUrl(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.UPDATE_PEER_URL;
+        }
+    }
+
+    /** Remove a member whose instance is terminated. */
+    record Eject(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.EJECT;
+        }
+    }
+
+    /** Remove this node's previous member, whose data is lost. The node then joins as a new member. */
+    record Replace(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.REPLACE;
+        }
+    }
+
+    /** Remove this node's member at the operator's request. */
+    record Leave(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.LEAVE;
+        }
+    }
+
+    /** Make this node's learner a voting member. */
+    record Promote(String reason, EtcdMember member) implements Change {
+        @Override
+        public Verdict verdict() {
+            return Verdict.PROMOTE;
+        }
+    }
+
+    /** Nothing needs to be changed. */
+    record Done(String reason) implements Decision {
+        @Override
+        public Verdict verdict() {
+            return Verdict.DONE;
+        }
+    }
+
+    /** A decision that ends the current attempt without a change. */
+    sealed interface Halt extends Decision {
+        RollcallException failure();
+    }
+
+    /** Wait for a fault that may be temporary. */
+    record Wait(String reason, int exit) implements Halt {
+        public Wait(String reason) {
+            this(reason, ExitCode.TEMPORARY);
+        }
+
+        @Override
+        public Verdict verdict() {
+            return Verdict.WAIT;
+        }
+
+        @Override
+        public RollcallException failure() {
+            return new RollcallException(exit, reason);
+        }
+    }
+
+    /**
+     * Wait for something that every healthy first start waits for, such as an instance that is still booting.
+     *
+     * @param advice what the operator should check; it is shown only if the wait times out
+     */
+    record WaitForBoot(String reason, String advice) implements Halt {
+        @Override
+        public Verdict verdict() {
+            return Verdict.WAIT;
+        }
+
+        @Override
+        public int exit() {
+            return ExitCode.TEMPORARY;
+        }
+
+        @Override
+        public RollcallException failure() {
+            return new RollcallException(exit(), reason + "; " + advice, new ExpectedWait());
+        }
+    }
+
+    /** Do nothing until the operator has corrected the problem. */
+    record Refuse(String reason, int exit) implements Halt {
+        public Refuse(String reason) {
+            this(reason, ExitCode.CONFIG);
+        }
+
+        @Override
+        public Verdict verdict() {
+            return Verdict.REFUSE;
+        }
+
+        @Override
+        public RollcallException failure() {
+            return new RollcallException(exit, reason);
+        }
+    }
+
+    /** Returns a wait if the exit code is that of a transient failure, and a refusal otherwise. */
+    static Halt halt(int exit, String reason) {
+        return new RollcallException(exit, reason).isTransient() ? new Wait(reason, exit) : new Refuse(reason, exit);
+    }
+}

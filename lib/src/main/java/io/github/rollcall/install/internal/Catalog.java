@@ -1,0 +1,63 @@
+package io.github.rollcall.install.internal;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** A JBang catalog that is being prepared for publication. */
+@NullMarked
+public final class Catalog {
+    /** The file name of a catalog. */
+    public static final String FILE = "jbang-catalog.json";
+
+    private static final List<String> CHECKOUT_ONLY = List.of("demo", "publish");
+    private static final Gson GSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
+    private final JsonObject json;
+    private final JsonObject aliases;
+
+    public Catalog(JsonObject json) {
+        this.json = json;
+        this.aliases = json.getAsJsonObject("aliases");
+    }
+
+    /** Returns the aliases that work without a checkout. */
+    public List<String> names() {
+        return aliases.keySet().stream()
+                .filter(name -> !CHECKOUT_ONLY.contains(name))
+                .toList();
+    }
+
+    public String script(String name) {
+        return aliases.getAsJsonObject(name).get("script-ref").getAsString();
+    }
+
+    public String description(String name) {
+        return aliases.getAsJsonObject(name).get("description").getAsString();
+    }
+
+    public void add(String name, String script) {
+        JsonObject alias = new JsonObject();
+        alias.addProperty("script-ref", script);
+        aliases.add(name, alias);
+    }
+
+    public void removeCheckoutOnlyAliases() {
+        CHECKOUT_ONLY.forEach(aliases::remove);
+    }
+
+    /** Makes the aliases search a publication first, so that an artifact of the same name on Maven Central is never used. */
+    public void useRepositoryOf(String url) {
+        for (String name : names()) {
+            aliases.getAsJsonObject(name)
+                    .add("repositories", GSON.toJsonTree(List.of("rollcall=" + url + "/maven", "central")));
+        }
+    }
+
+    public String json() {
+        return GSON.toJson(json) + "\n";
+    }
+}

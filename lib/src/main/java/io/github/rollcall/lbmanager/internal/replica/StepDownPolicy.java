@@ -1,0 +1,43 @@
+package io.github.rollcall.lbmanager.internal.replica;
+
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides when a leader that cannot read AWS steps down. A replica in another zone may reach AWS. It is thread-safe. */
+@NullMarked
+public final class StepDownPolicy {
+    private static final int RESYNCS_WITHOUT_READ = 3;
+
+    private final Duration initialPatience;
+    private Duration patience;
+    private Instant activeSince = Instant.EPOCH;
+
+    public StepDownPolicy(Duration resync) {
+        initialPatience = resync.multipliedBy(RESYNCS_WITHOUT_READ);
+        patience = initialPatience;
+    }
+
+    public synchronized void activated(Instant now) {
+        activeSince = now;
+    }
+
+    /**
+     * Returns true if the leader is to step down now. The patience doubles each time until a read succeeds, because no replica may
+     * be able to reach AWS.
+     */
+    public synchronized boolean isDue(Instant lastRead, Collection<RollcallException> readProblems, Instant now) {
+        boolean hasRead = lastRead.isAfter(activeSince);
+        if (hasRead) {
+            patience = initialPatience;
+        }
+        if (readProblems.isEmpty()
+                || !(hasRead ? lastRead : activeSince).plus(patience).isBefore(now)) {
+            return false;
+        }
+        patience = patience.multipliedBy(2);
+        return true;
+    }
+}

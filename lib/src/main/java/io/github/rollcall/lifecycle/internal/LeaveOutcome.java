@@ -1,0 +1,32 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.tool.RollcallException;
+import org.jspecify.annotations.NullMarked;
+
+/** How far the instance has left one {@link Route}. {@link LeavePolicy} decides what that means for hooks and exit codes. */
+@NullMarked
+public sealed interface LeaveOutcome {
+    /** No request is in progress, and none can arrive. This includes a load balancer that was found and then deleted. */
+    record Drained() implements LeaveOutcome {}
+
+    /** A complete observation has shown that there was nothing to leave. */
+    record NeverRegistered() implements LeaveOutcome {}
+
+    /** The withdrawal is accepted, and nothing has waited for the end of the drain. */
+    record Withdrawn() implements LeaveOutcome {}
+
+    /** Another client has registered the instance during the drain. */
+    record RegisteredAgain() implements LeaveOutcome {}
+
+    /** The drain cannot be observed, and the time that it needs has passed. */
+    record Presumed(String reason) implements LeaveOutcome {}
+
+    /** The withdrawal is accepted, and the drain timeout is over. */
+    record TimedOut(String reason) implements LeaveOutcome {}
+
+    /** The instance may still be registered. */
+    record Unknown(RollcallException cause) implements LeaveOutcome {}
+
+    /** The instance may still be registered, and only a change of the configuration can reveal where. */
+    record Misconfigured(RollcallException cause) implements LeaveOutcome {}
+}

@@ -1,0 +1,79 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.tool.ExitCode;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The differences between the tools, and the pure rules that turn an outcome into a hook decision and an exit code. The
+ * table in {@code docs/lifecycle.md} lists the values of each tool.
+ *
+ * @param retryFor how long a stop retries a failing withdrawal if no termination hook is waiting
+ * @param hookPatience how long the exit waits for AWS to accept the completion of a hook
+ */
+@NullMarked
+public record LeavePolicy(
+        Duration retryFor,
+        AwaitDrain awaitDrain,
+        Duration drainTimeout,
+        UnobservedDrain unobservedDrain,
+        Duration linger,
+        Duration hookPatience) {
+    /** This is the longest deregistration delay that AWS allows, plus a margin. */
+    public static final Duration LONGEST_DRAIN = Duration.ofMinutes(65);
+
+    /** When the sequence waits for the drain. */
+    public enum AwaitDrain {
+        ALWAYS,
+        /** It waits only if the tool has a termination hook and a notice applies. */
+        FOR_HOOK
+    }
+
+    /** What a drain that timed out or was presumed means for the exit code. The hook is completed in both cases. */
+    public enum UnobservedDrain {
+        FAILS,
+        WARNS
+    }
+
+    /** Whether the tool runs until it is stopped, or leaves once and exits. */
+    enum Mode {
+        DAEMON,
+        COMMAND
+    }
+
+    /** Returns the policy of a tool that deletes keys, and relies on lbmanager for the deregistration. */
+    public static LeavePolicy ofKeys(Duration drainTimeout, Duration linger) {
+        // The deletion of keys has its own retries and its own time limit.
+        return new LeavePolicy(
+                LONGEST_DRAIN, AwaitDrain.FOR_HOOK, drainTimeout, UnobservedDrain.WARNS, linger, Duration.ZERO);
+    }
+
+    /** Returns true if the outcome allows a hook to be completed. A termination hook must also cover the drain. */
+    static boolean isOut(LeaveOutcome outcome, boolean hasTerminationHook) {
+        return outcome instanceof LeaveOutcome.Drained
+                || outcome instanceof LeaveOutcome.NeverRegistered
+                || isUnobserved(outcome)
+                || (outcome instanceof LeaveOutcome.Withdrawn && !hasTerminationHook);
+    }
+
+    static boolean isUnobserved(LeaveOutcome outcome) {
+        return outcome instanceof LeaveOutcome.Presumed || outcome instanceof LeaveOutcome.TimedOut;
+    }
+
+    /** Returns the exit code. A command exits with the code of the cause, and a daemon with 75. */
+    int exitCode(LeaveOutcome outcome, Mode mode) {
+        if (outcome instanceof LeaveOutcome.Unknown unknown) {
+            int code = unknown.cause().exit();
+            boolean isKept = code == ExitCode.SOFTWARE
+                    || (mode == Mode.COMMAND && !unknown.cause().isTransient());
+            return isKept ? code : ExitCode.TEMPORARY;
+        }
+        if (outcome instanceof LeaveOutcome.Misconfigured wrong) {
+            // A daemon undoes its own registrations, and it cannot have made one there.
+            return mode == Mode.COMMAND ? wrong.cause().exit() : ExitCode.OK;
+        }
+        boolean hasFailed = outcome instanceof LeaveOutcome.RegisteredAgain
+                || (isUnobserved(outcome) && unobservedDrain == UnobservedDrain.FAILS);
+        return hasFailed ? ExitCode.TEMPORARY : ExitCode.OK;
+    }
+}

@@ -1,0 +1,149 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.lifecycle.Progress;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One departure: withdraw, confirm, drain, linger and report. A stop continues a departure that a notice has started. A
+ * notice that arrives during a stop repeats the steps, so that a hook always follows a drain and a linger, in that order.
+ */
+@NullMarked
+final class LeaveSteps {
+    /** A route that gives up at its deadline has this long to log the reason. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    private final Terms terms;
+    private final Situation situation;
+    private final Period period;
+    private final Log log;
+    private final List<RouteExit> exits = new CopyOnWriteArrayList<>();
+
+    LeaveSteps(Terms terms, Period period, Log log) {
+        this.terms = terms;
+        this.situation = terms.situation();
+        this.period = period;
+        this.log = log;
+    }
+
+    /**
+     * Runs the steps, at most until the period is over.
+     *
+     * @param routes passes on the routes. A route may pass on further routes while it withdraws.
+     */
+    void run(Consumer<Consumer<Route>> routes) {
+        routes.accept(this::add);
+        boolean areFinished = awaitRoutes();
+        while (!period.isOver()) {
+            if (areFinished && predatesHook()) {
+                exits.stream().filter(RouteExit::predatesHook).forEach(this::start);
+                areFinished = awaitRoutes();
+            } else if (linger(areFinished ? period.orUntil(this::predatesHook) : period)) {
+                report();
+                return;
+            }
+        }
+    }
+
+    /** Polls a drain again that could not be observed under the notice, because it may have ended before the stop. */
+    void reviewAtStop() {
+        List<RouteExit> failing = exits.stream()
+                .filter(exit -> exit.isUnobservedSinceBeforeStop() && exitCode(exit) != ExitCode.OK)
+                .toList();
+        if (!failing.isEmpty()) {
+            failing.forEach(this::start);
+            awaitRoutes();
+            report();
+        }
+    }
+
+    /** Returns the highest exit code of all routes. */
+    int exitCode() {
+        return exits.stream().mapToInt(this::exitCode).max().orElse(ExitCode.OK);
+    }
+
+    private int exitCode(RouteExit exit) {
+        return terms.policy().exitCode(exit.outcome(), terms.mode());
+    }
+
+    private void add(Route route) {
+        RouteExit exit = new RouteExit(route, terms);
+        exits.add(exit);
+        start(exit);
+    }
+
+    private void start(RouteExit exit) {
+        exit.start(period, () -> {
+            if (areRoutesFinished()) {
+                period.wakeup().wake();
+            }
+        });
+    }
+
+    /** The list is read again afterwards, because a route may have added another one just before it finished. */
+    private boolean areRoutesFinished() {
+        int count = exits.size();
+        return exits.stream().noneMatch(RouteExit::isRunning) && count == exits.size();
+    }
+
+    /** Returns true if every route has finished. A stopping daemon does not wait for a request that hangs beyond its limits. */
+    private boolean awaitRoutes() {
+        long start = period.nanoTime();
+        boolean isDaemon = terms.mode() == LeavePolicy.Mode.DAEMON;
+        period.await(() -> areRoutesFinished() || (isDaemon && situation.isStopping()), Timeline.FOREVER);
+        Duration limit = Duration.ZERO;
+        while (!areRoutesFinished() && !period.isOver()) {
+            Duration drain = terms.awaitsDrain() ? terms.policy().drainTimeout() : Duration.ZERO;
+            limit = Collections.max(List.of(
+                    limit, terms.retryFor().plus(terms.extension()).plus(drain).plus(GRACE)));
+            Duration left = limit.minus(period.since(situation.orStop(start)));
+            if (left.isNegative() || left.isZero()) {
+                exits.stream().filter(RouteExit::isRunning).forEach(RouteExit::logAbandoned);
+                return false;
+            }
+            period.await(this::areRoutesFinished, left);
+        }
+        return !period.isOver();
+    }
+
+    private boolean predatesHook() {
+        return exits.stream().anyMatch(RouteExit::predatesHook);
+    }
+
+    /** Returns false if the linger was interrupted. */
+    private boolean linger(Period wanted) {
+        Duration linger = terms.policy().linger();
+        if (!linger.isZero() && terms.isServing() && exits.stream().anyMatch(RouteExit::hadTraffic)) {
+            log.info("lingering", "for", linger);
+            wanted.await(() -> !terms.isServing(), linger);
+        }
+        return !wanted.isOver();
+    }
+
+    /** This is the only place in which a tool's departure can complete a hook. */
+    private void report() {
+        boolean hasHook = situation.hasTerminationHook();
+        List<LeaveOutcome> outcomes = exits.stream().map(RouteExit::outcome).toList();
+        boolean isOut = outcomes.stream().allMatch(outcome -> LeavePolicy.isOut(outcome, hasHook))
+                && (!hasHook || (situation.isUnderNotice() && !predatesHook()));
+        if (isOut && !situation.isStopping()) {
+            log.info("out of service until the notice ends");
+        }
+        situation.report(period, isOut ? Progress.OUT : Progress.IN_TRANSITION);
+        if (outcomes.stream().anyMatch(LeaveOutcome.Misconfigured.class::isInstance)) {
+            situation.stopHeartbeats(period);
+            if (situation.isHeld()) {
+                log.error(
+                        "cannot confirm that the instance has left; the termination hook is not completed and ends with"
+                                + " its timeout");
+            }
+        }
+    }
+}

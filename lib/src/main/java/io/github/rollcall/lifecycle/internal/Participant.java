@@ -1,0 +1,41 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.lifecycle.Presence;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** A daemon, as {@link ServiceSequence} sees it. Only {@link #stop} may block. */
+@NullMarked
+public interface Participant {
+    /**
+     * Starts to put the instance in service, at the start and after each notice.
+     *
+     * @param period ends with the next notice or stop
+     * @param isInService receives whether the launch hook may be completed, from any thread
+     */
+    void rejoin(Period period, Consumer<Boolean> isInService);
+
+    /** Passes on the routes for a new departure. */
+    void routes(Consumer<Route> found);
+
+    /** Receives each new or changed notice before a stop, on the thread that polls for notices. */
+    void noticed(Presence.Absent notice);
+
+    /** Returns false if no request can be in progress, because the server has exited. */
+    default boolean isServing() {
+        return true;
+    }
+
+    /** Returns true if the server has failed, so that a slow departure would delay its restart. */
+    default boolean hasCrashed() {
+        return false;
+    }
+
+    /**
+     * Ends the tool's work after the last departure, and before the hooks are awaited.
+     *
+     * @param departureCode the exit code for the departure
+     * @return the exit code
+     */
+    int stop(int departureCode);
+}

@@ -1,0 +1,68 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One way by which traffic reaches the instance, such as a target group or a set of keys. An object serves one departure.
+ * Each route has its own thread, so a failing route delays no other.
+ */
+@NullMarked
+public interface Route {
+    /** What is happening to the instance. The values can change during a wait, and the period is then woken. */
+    interface Occasion {
+        /** Returns true if the process will exit after this departure. */
+        boolean isStopping();
+
+        /** Returns true if a notice applies. Only then may a registration by another client be undone. */
+        boolean isUnderNotice();
+
+        /** Returns true if the tool has a termination hook, and a notice applies. */
+        boolean isForHook();
+    }
+
+    /** Returns the log for messages about this route. */
+    Log log();
+
+    /**
+     * Makes one attempt to withdraw the instance, and confirms that the withdrawal is accepted.
+     *
+     * @return {@link LeaveOutcome.Withdrawn} if a drain follows, or else the final outcome
+     * @throws RollcallException if another attempt may succeed
+     */
+    LeaveOutcome withdraw(Period period, Occasion occasion);
+
+    /**
+     * Observes the drain. It polls once even if no time remains.
+     *
+     * @return {@link LeaveOutcome.Withdrawn} if the period is over first
+     */
+    default LeaveOutcome observe(Period period, Duration timeout, Occasion occasion) {
+        throw new IllegalStateException("a route that returns Withdrawn must observe its drain");
+    }
+
+    /** Returns true if requests may have been sent to the instance by this route, so that lingering is useful. */
+    default boolean hadTraffic() {
+        return false;
+    }
+
+    /** Receives the outcome on the route's thread, whenever an attempt to leave has ended. */
+    default void ended(LeaveOutcome outcome, Period period, Occasion occasion) {}
+
+    /** Returns a route that stands for targets with which nothing can be done. It makes no call. */
+    static Route misconfigured(RollcallException cause, Log log) {
+        return new Route() {
+            @Override
+            public Log log() {
+                return log;
+            }
+
+            @Override
+            public LeaveOutcome withdraw(Period period, Occasion occasion) {
+                return new LeaveOutcome.Misconfigured(cause);
+            }
+        };
+    }
+}

@@ -1,0 +1,192 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.aws.internal.Polling;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Tool;
+import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.NullMarked;
+
+/** Withdraws the instance from one route and waits for its drain. One thread at a time may act, and any thread may read. */
+@NullMarked
+final class RouteExit {
+    /** A withdrawal is not repeated if less time than this remains. */
+    private static final Duration LAST_CHANCE = Duration.ofMillis(500);
+
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+
+    private final Route route;
+    private final Terms terms;
+    private final Situation situation;
+    private final Log log;
+    private final OutageLog outage;
+    private OptionalLong drainStart = OptionalLong.empty();
+    private volatile LeaveOutcome outcome = unanswered();
+    private volatile boolean isRunning = true;
+    private volatile boolean wasObserved;
+    private volatile boolean endedUnderNotice;
+    private volatile boolean endedDuringStop;
+
+    RouteExit(Route route, Terms terms) {
+        this.route = route;
+        this.terms = terms;
+        this.situation = terms.situation();
+        this.log = route.log();
+        this.outage = new OutageLog(log);
+    }
+
+    /** Leaves the route on a new thread, or continues from the last outcome. */
+    void start(Period period, Runnable afterwards) {
+        isRunning = true;
+        period.timeline().start("leave", () -> {
+            try {
+                outcome = leave(period);
+                endedUnderNotice = situation.isUnderNotice();
+                endedDuringStop = situation.isStopping();
+                if (!period.isOver()) {
+                    route.ended(outcome, period, situation);
+                }
+            } catch (RuntimeException | Error e) {
+                outcome = new LeaveOutcome.Unknown(new RollcallException(Tool.internalError(log, e), "internal error"));
+            }
+            isRunning = false;
+            afterwards.run();
+        });
+    }
+
+    private LeaveOutcome leave(Period period) {
+        if (!(outcome instanceof LeaveOutcome.Withdrawn) && !LeavePolicy.isUnobserved(outcome)) {
+            drainStart = OptionalLong.empty();
+            outcome = withdraw(period);
+            if (!(outcome instanceof LeaveOutcome.Withdrawn)) {
+                return outcome;
+            }
+        }
+        while (true) {
+            outcome = drain(period);
+            if (!(outcome instanceof LeaveOutcome.RegisteredAgain) || !situation.isUnderNotice() || period.isOver()) {
+                return outcome;
+            }
+            log.warn("the instance is registered again, probably by another client; deregistering again");
+            outcome = withdraw(period);
+            if (!(outcome instanceof LeaveOutcome.Withdrawn)) {
+                return outcome;
+            }
+        }
+    }
+
+    /** Retries until the time is over. Under a notice it then reports the failure, and continues until the stop. */
+    private LeaveOutcome withdraw(Period period) {
+        long start = period.nanoTime();
+        for (Duration beforeStop = terms.retryFor(); ; beforeStop = Timeline.FOREVER) {
+            try {
+                return retry(period, start, beforeStop);
+            } catch (RollcallException e) {
+                LeaveOutcome unknown = new LeaveOutcome.Unknown(e);
+                if (period.isOver() || situation.isStopping()) {
+                    return unknown;
+                }
+                route.ended(unknown, period, situation);
+            }
+        }
+    }
+
+    private LeaveOutcome retry(Period period, long start, Duration beforeStop) {
+        Polling polling = Polling.ofChanges(period.timeline()::random);
+        AtomicReference<Duration> left = new AtomicReference<>(Duration.ZERO);
+        return Retry.withDelays(failures -> pause(polling, Objects.requireNonNull(left.get())))
+                .when(error -> {
+                    Duration time = (situation.isStopping() ? terms.retryFor() : beforeStop)
+                            .minus(period.since(situation.orStop(start)))
+                            .plus(error.isTransient() ? terms.extension() : Duration.ZERO);
+                    left.set(time);
+                    return time.compareTo(LAST_CHANCE) >= 0;
+                })
+                .clock(period::nanoTime, time -> sleep(period, time))
+                .logging(outage)
+                .get(() -> polling.call(() -> route.withdraw(period, situation)));
+    }
+
+    /** Pauses shrink towards the deadline. Otherwise a fleet would leave part of AWS's request limit unused and miss it. */
+    private static Duration pause(Polling polling, Duration left) {
+        long share = Math.max(left.toMillis() / 5, Math.min(left.toMillis() / 2, SHORTEST_PAUSE.toMillis()));
+        return Duration.ofMillis(Math.min(polling.nextPause().toMillis(), share));
+    }
+
+    /** A stop ends the pause, because it sets a new deadline. */
+    private boolean sleep(Period period, Duration time) {
+        boolean wasStopping = situation.isStopping();
+        period.await(() -> situation.isStopping() != wasStopping, time);
+        return !period.isOver();
+    }
+
+    /** The timeout counts from the first wait, and a repeated withdrawal does not restart it. */
+    private LeaveOutcome drain(Period period) {
+        LeaveOutcome result = outcome;
+        if (terms.awaitsDrain() && !period.isOver()) {
+            wasObserved = true;
+            drainStart = OptionalLong.of(drainStart.orElseGet(period::nanoTime));
+            Duration left = terms.policy().drainTimeout().minus(period.since(drainStart.getAsLong()));
+            result = route.observe(period.orUntil(() -> !terms.awaitsDrain()), left, situation);
+            logIfUnobserved(result);
+            if (result instanceof LeaveOutcome.Withdrawn && !terms.isServing()) {
+                log.info("stopped waiting for the drain because the command has exited");
+            }
+        }
+        boolean isWithdrawn = result instanceof LeaveOutcome.Withdrawn || LeavePolicy.isUnobserved(result);
+        return isWithdrawn && !terms.isServing() ? new LeaveOutcome.Drained() : result;
+    }
+
+    private void logIfUnobserved(LeaveOutcome result) {
+        Duration timeout = terms.policy().drainTimeout();
+        if (result instanceof LeaveOutcome.Presumed presumed) {
+            log.warn("the drain could not be confirmed; continuing", "reason", presumed.reason());
+        } else if (result instanceof LeaveOutcome.TimedOut late) {
+            if (terms.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS) {
+                log.error("not drained in " + Durations.format(timeout), "last", late.reason());
+            } else {
+                log.warn("not drained after --drain-timeout; continuing", "after", timeout, "reason", late.reason());
+            }
+        }
+    }
+
+    /** Returns true if a termination hook depends on this route, and the last outcome is older than the notice. */
+    boolean predatesHook() {
+        return situation.isForHook() && (!endedUnderNotice || outcome instanceof LeaveOutcome.Withdrawn);
+    }
+
+    boolean isUnobservedSinceBeforeStop() {
+        return !endedDuringStop && LeavePolicy.isUnobserved(outcome());
+    }
+
+    /** An earlier process may have registered the instance, so an observed drain counts as traffic. */
+    boolean hadTraffic() {
+        return wasObserved || route.hadTraffic();
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Returns the outcome. It is unknown while a request is still in progress. */
+    LeaveOutcome outcome() {
+        return isRunning ? unanswered() : outcome;
+    }
+
+    private static LeaveOutcome unanswered() {
+        return new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, "timed out waiting for AWS"));
+    }
+
+    void logAbandoned() {
+        String state = outcome instanceof LeaveOutcome.Withdrawn ? "draining" : "registered";
+        log.error("timed out waiting for AWS; the instance may still be " + state);
+    }
+}

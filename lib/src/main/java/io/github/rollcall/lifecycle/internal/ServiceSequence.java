@@ -1,0 +1,114 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.Presence;
+import io.github.rollcall.lifecycle.Progress;
+import io.github.rollcall.process.Monitoring;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.Timeline;
+import io.github.rollcall.tool.internal.Wakeup;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The only way out of service. It keeps a daemon in service, runs a {@link LeaveSteps departure} for each notice and for the
+ * stop, finishes the hooks, and chooses the exit code. An object serves one run.
+ */
+@NullMarked
+public final class ServiceSequence {
+    private final Lifecycle lifecycle;
+    private final LeavePolicy policy;
+    private final Shutdown shutdown;
+    private final Log log;
+    private final Timeline timeline;
+    private final Situation situation;
+
+    /**
+     * Creates the sequence without making a call.
+     *
+     * @param wakeup must also be woken when a condition changes that the tool's ports wait for
+     */
+    public ServiceSequence(Lifecycle lifecycle, LeavePolicy policy, Shutdown shutdown, Wakeup wakeup, Log log) {
+        this.lifecycle = lifecycle;
+        this.policy = policy;
+        this.shutdown = shutdown;
+        this.log = log;
+        this.timeline = wakeup.timeline();
+        this.situation = new Situation(lifecycle, wakeup);
+    }
+
+    /**
+     * Reads the notices, and keeps following them in the background. Until then, no notice applies. Any thread may call this.
+     *
+     * @param changed runs after the first read and after each change of the presence, also during a stop
+     */
+    public void watchNotices(Participant tool, Runnable changed) {
+        watchNotices(presence -> {
+            changed.run();
+            if (presence instanceof Presence.Absent notice && !shutdown.isRequested()) {
+                tool.noticed(notice);
+            }
+        });
+    }
+
+    private void watchNotices(Consumer<Presence> changed) {
+        lifecycle.start(shutdown, unused -> changed.accept(situation.follow()));
+        changed.accept(situation.follow());
+    }
+
+    /** Runs a daemon until a stop is requested and the instance has left, and returns the exit code. */
+    public int runDaemon(Participant tool, Monitoring monitoring) {
+        timeline.start("stop", () -> {
+            Period.until(shutdown, timeline).sleep(Timeline.FOREVER);
+            new Threads(shutdown::fail).watched(() -> monitoring.awaitStop(shutdown, log));
+            situation.stop();
+        });
+        Terms terms = new Terms(policy, LeavePolicy.Mode.DAEMON, situation, tool::isServing, tool::hasCrashed);
+        while (true) {
+            Situation.Turn turn = situation.turn();
+            Period period = turn.period();
+            if (!turn.isDeparture()) {
+                rejoin(tool, period.orUntil(shutdown::isRequested));
+                period.sleep(Timeline.FOREVER);
+                continue;
+            }
+            LeaveSteps steps = new LeaveSteps(terms, period, log);
+            steps.run(tool::routes);
+            period.await(situation::isStopping, Timeline.FOREVER);
+            if (!period.isOver()) {
+                steps.reviewAtStop();
+                return finish(tool.stop(steps.exitCode()), terms);
+            }
+        }
+    }
+
+    private void rejoin(Participant tool, Period period) {
+        if (!period.isOver()) {
+            tool.rejoin(
+                    period,
+                    isInService ->
+                            situation.report(period, isInService ? Progress.IN_SERVICE : Progress.IN_TRANSITION));
+        }
+    }
+
+    /** Leaves the routes once, completes a waiting termination hook, and returns the exit code. */
+    public int leaveOnce(Consumer<Consumer<Route>> routes) {
+        if (lifecycle.hasTerminationHook()) {
+            watchNotices(presence -> {});
+        }
+        situation.stop();
+        Terms terms = new Terms(policy, LeavePolicy.Mode.COMMAND, situation, () -> true, () -> false);
+        LeaveSteps steps = new LeaveSteps(terms, situation.turn().period(), log);
+        steps.run(routes);
+        return lifecycle.hasTerminationHook() ? finish(steps.exitCode(), terms) : steps.exitCode();
+    }
+
+    private int finish(int code, Terms terms) {
+        boolean areHooksDone = lifecycle.finish(terms.hookPatience());
+        shutdown.throwFailure();
+        return code == ExitCode.OK && !areHooksDone ? ExitCode.TEMPORARY : code;
+    }
+}

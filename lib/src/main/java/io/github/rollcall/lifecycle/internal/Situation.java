@@ -1,0 +1,104 @@
+package io.github.rollcall.lifecycle.internal;
+
+import io.github.rollcall.lifecycle.Lifecycle;
+import io.github.rollcall.lifecycle.Presence;
+import io.github.rollcall.lifecycle.Progress;
+import io.github.rollcall.tool.internal.Wakeup;
+import java.util.OptionalLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Records the notice and the stop, and ends the current period when they change. It passes progress on to the hooks only
+ * while the period of that progress lasts. Thread-safe.
+ */
+@NullMarked
+final class Situation implements Route.Occasion {
+    /** The work that is due, which is a departure or a presence, and its period. */
+    record Turn(boolean isDeparture, Period period) {}
+
+    private final Lifecycle lifecycle;
+    private final Wakeup wakeup;
+    private volatile boolean isUnderNotice;
+    private volatile OptionalLong stoppedAt = OptionalLong.empty();
+
+    /** This counts the starts and ends of notices before the stop, so that even a short notice ends a period. */
+    private volatile int changes;
+
+    Situation(Lifecycle lifecycle, Wakeup wakeup) {
+        this.lifecycle = lifecycle;
+        this.wakeup = wakeup;
+    }
+
+    /** Takes over the current presence of the started lifecycle, and returns it. */
+    synchronized Presence follow() {
+        Presence presence = lifecycle.presence();
+        boolean isAbsent = presence instanceof Presence.Absent;
+        if (isAbsent != isUnderNotice) {
+            lifecycle.report(Progress.IN_TRANSITION);
+            changes = isStopping() ? changes : changes + 1;
+            isUnderNotice = isAbsent;
+            wakeup.wake();
+        }
+        return presence;
+    }
+
+    synchronized void stop() {
+        if (!isUnderNotice) {
+            lifecycle.report(Progress.IN_TRANSITION);
+        }
+        stoppedAt = OptionalLong.of(wakeup.timeline().nanoTime());
+        wakeup.wake();
+    }
+
+    /** Returns the work that is due. A stop ends a presence, and continues a departure. */
+    synchronized Turn turn() {
+        int start = changes;
+        Period period = new Period(wakeup, () -> changes != start);
+        return isUnderNotice || isStopping()
+                ? new Turn(true, period)
+                : new Turn(false, period.orUntil(this::isStopping));
+    }
+
+    /** Reports progress unless the period is over. */
+    synchronized void report(Period period, Progress progress) {
+        if (!period.isOver()) {
+            lifecycle.report(progress);
+        }
+    }
+
+    /** Stops the heartbeats unless the period is over. */
+    synchronized void stopHeartbeats(Period period) {
+        if (!period.isOver()) {
+            lifecycle.stopHeartbeats();
+        }
+    }
+
+    /** Returns the later of a time and the time of the stop. */
+    long orStop(long nanos) {
+        long stop = stoppedAt.orElse(nanos);
+        return stop - nanos > 0 ? stop : nanos;
+    }
+
+    boolean hasTerminationHook() {
+        return lifecycle.hasTerminationHook();
+    }
+
+    boolean isHeld() {
+        return lifecycle.isHeldByTerminationHook();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return stoppedAt.isPresent();
+    }
+
+    @Override
+    public boolean isUnderNotice() {
+        return isUnderNotice;
+    }
+
+    @Override
+    public boolean isForHook() {
+        return isUnderNotice && hasTerminationHook();
+    }
+}

@@ -1,0 +1,42 @@
+package io.github.rollcall.loadbalancer.internal;
+
+import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.ExitCode;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The times into which a deregistration delay must fit.
+ *
+ * @param timeout the value of {@code --drain-timeout}, or zero if the wait has no such limit
+ * @param linger how long the tool waits after the drain
+ * @param leavesOnSpot whether the instance must be out before a Spot interruption
+ */
+@NullMarked
+public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpot) {
+    private static final Duration SPOT_NOTICE = Duration.ofMinutes(2);
+
+    /** Compares a load balancer's deregistration delay with these limits. */
+    public Finding compare(Duration delay) {
+        String subject = "the deregistration delay of " + Durations.format(delay);
+        boolean missesSpot = leavesOnSpot && delay.plus(linger).compareTo(SPOT_NOTICE) >= 0;
+        if (!timeout.isZero() && delay.compareTo(timeout) >= 0) {
+            String detail = subject + " does not fit into --drain-timeout " + Durations.format(timeout)
+                    + (missesSpot ? " or into a Spot notice of 2m" : "");
+            String remedy = "reduce the deregistration delay" + (missesSpot ? "" : ", or increase --drain-timeout");
+            return delay.equals(timeout)
+                    ? Finding.warning(detail, remedy)
+                    : Finding.failed(ExitCode.CONFIG, detail, remedy);
+        }
+        if (missesSpot) {
+            return Finding.warning(
+                    subject + (linger.isZero() ? "" : " plus --linger") + " does not fit into a Spot notice of 2m",
+                    "reduce the deregistration delay" + (linger.isZero() ? "" : " or --linger"));
+        }
+        if (timeout.isZero()) {
+            return Finding.ok(subject + (leavesOnSpot ? " fits into a Spot notice" : " is not limited by an option"));
+        }
+        return Finding.ok(subject + " fits into --drain-timeout" + (leavesOnSpot ? " and a Spot notice" : ""));
+    }
+}

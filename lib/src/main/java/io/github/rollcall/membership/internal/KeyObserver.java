@@ -1,0 +1,165 @@
+package io.github.rollcall.membership.internal;
+
+import io.github.rollcall.aws.internal.Polling;
+import io.github.rollcall.lifecycle.internal.LeaveOutcome;
+import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.loadbalancer.internal.PollLoop;
+import io.github.rollcall.loadbalancer.internal.TrafficState;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch.Cause;
+import io.github.rollcall.loadbalancer.internal.TrafficWatch.Fallback;
+import io.github.rollcall.loadbalancer.internal.WaitResult;
+import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Observes in AWS what lbmanager does for some keys. Call it after the keys have been written or deleted. Thread-safe. */
+@NullMarked
+public final class KeyObserver {
+    /** A load balancer that does not exist is looked up this rarely. */
+    private static final Duration LOOKUP_RETRY = Duration.ofMinutes(5);
+
+    private final MemberSource source;
+    private final DnsChangeLog dnsChanges;
+    private final Set<BalancerKey> found = ConcurrentHashMap.newKeySet();
+
+    /** Creates an object for any number of waits. It makes no request yet. */
+    public KeyObserver(MemberSource source, DnsChangeLog dnsChanges) {
+        this.source = source;
+        this.dnsChanges = dnsChanges;
+    }
+
+    /** Waits until every member receives traffic. Returns false if the period is over first. */
+    public boolean awaitInService(Collection<MemberKey> keys, Period period) {
+        return awaitAddition(state -> state == TrafficState.IN_SERVICE, keys, period);
+    }
+
+    /** Waits until every member is in service, or is registered where no traffic can arrive. This must not complete a hook. */
+    public boolean awaitSettled(Collection<MemberKey> keys, Period period) {
+        return awaitAddition(state -> state == TrafficState.IN_SERVICE || state == TrafficState.UNUSED, keys, period);
+    }
+
+    private boolean awaitAddition(Predicate<TrafficState> isWanted, Collection<MemberKey> keys, Period period) {
+        Map<BalancerKey, WaitResult> results =
+                await(DnsChangeLog.Kind.ADDITION, isWanted, keys, Timeline.FOREVER, period);
+        results.forEach((key, result) -> {
+            if (result instanceof WaitResult.Presumed presumed) {
+                Log.of(key.toString())
+                        .warn(
+                                "could not confirm that the member is in service; continuing",
+                                "reason",
+                                presumed.reason());
+            }
+        });
+        return !period.isOver()
+                && results.values().stream()
+                        .allMatch(result ->
+                                result instanceof WaitResult.Reached || result instanceof WaitResult.Presumed);
+    }
+
+    /** Waits until every member is drained, and returns the least certain outcome of all load balancers. */
+    public LeaveOutcome awaitDrain(Collection<MemberKey> keys, Duration timeout, Period period) {
+        Map<BalancerKey, WaitResult> results =
+                await(DnsChangeLog.Kind.REMOVAL, state -> state == TrafficState.DRAINED, keys, timeout, period);
+        if (results.containsValue(new WaitResult.Cancelled())) {
+            return new LeaveOutcome.Withdrawn();
+        }
+        LeaveOutcome outcome = new LeaveOutcome.Drained();
+        for (Map.Entry<BalancerKey, WaitResult> entry : results.entrySet()) {
+            String name = entry.getKey() + ": ";
+            if (entry.getValue() instanceof WaitResult.Failed failed) {
+                return new LeaveOutcome.Misconfigured(failed.cause());
+            } else if (entry.getValue() instanceof WaitResult.TimedOut late) {
+                outcome = new LeaveOutcome.TimedOut(name + late.reason());
+            } else if (entry.getValue() instanceof WaitResult.Presumed presumed
+                    && outcome instanceof LeaveOutcome.Drained) {
+                outcome = new LeaveOutcome.Presumed(name + presumed.reason());
+            }
+        }
+        return outcome;
+    }
+
+    private Map<BalancerKey, WaitResult> await(
+            DnsChangeLog.Kind change,
+            Predicate<TrafficState> isWanted,
+            Collection<MemberKey> keys,
+            Duration timeout,
+            Period period) {
+        Fallback fallback = change == DnsChangeLog.Kind.REMOVAL ? Fallback.IF_DENIED : Fallback.RETRY;
+        List<List<MemberKey>> groups = byBalancer(keys);
+        List<TrafficWatch> watches = groups.stream()
+                .map(some -> new KeyHealth(change, some, source, found, dnsChanges, period.timeline()))
+                .map(health -> new TrafficWatch(health, Cause.KEY, fallback, health.log(), period::nanoTime))
+                .toList();
+        List<WaitResult> inOrder = loop(period).until(isWanted, watches, timeout);
+        Map<BalancerKey, WaitResult> results = new LinkedHashMap<>();
+        for (int i = 0; i < groups.size(); i++) {
+            results.put(groups.get(i).get(0).balancer(), inOrder.get(i));
+        }
+        return results;
+    }
+
+    /**
+     * Looks up each load balancer once, until the period is over. A later drain can then tell a load balancer that was deleted
+     * from a mistake in a key.
+     */
+    public void findBalancers(Supplier<Set<MemberKey>> keys, Period period) {
+        while (!period.isOver()) {
+            Set<MemberKey> current = keys.get();
+            Period unchanged = period.orUntil(() -> !keys.get().equals(current));
+            loop(unchanged).run(byBalancer(current).stream().map(this::lookUp).toList(), Timeline.FOREVER);
+            unchanged.sleep(Timeline.FOREVER);
+        }
+    }
+
+    private PollLoop.Subject lookUp(List<MemberKey> keys) {
+        BalancerKey key = keys.get(0).balancer();
+        MemberReader reader = new MemberReader(source, key, List.of(keys.get(0).member()), found);
+        Log log = Log.of(key.toString());
+        return new PollLoop.Subject() {
+            private boolean isMissing;
+
+            @Override
+            public boolean poll(Polling polling) {
+                try {
+                    if (!reader.wasFound() && polling.call(reader::read).isEmpty() && !isMissing) {
+                        isMissing = true;
+                        log.warn(MemberReader.MISSING);
+                    }
+                    return reader.wasFound();
+                } catch (RollcallException e) {
+                    log.debug("cannot look up the load balancer: " + e.getMessage());
+                    return reader.wasFound() || !e.isTransient();
+                }
+            }
+
+            @Override
+            public Duration nextPause(Polling polling) {
+                return polling.nextPause().plus(isMissing ? LOOKUP_RETRY : Duration.ZERO);
+            }
+        };
+    }
+
+    private static PollLoop loop(Period period) {
+        return new PollLoop(period::nanoTime, period.timeline()::random, period::sleep);
+    }
+
+    private static List<List<MemberKey>> byBalancer(Collection<MemberKey> keys) {
+        return List.copyOf(keys.stream()
+                .collect(Collectors.groupingBy(MemberKey::balancer, LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+}

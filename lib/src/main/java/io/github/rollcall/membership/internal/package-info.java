@@ -1,0 +1,2 @@
+/** Waits until the members of announced keys are observed in service or drained. */
+package io.github.rollcall.membership.internal;

@@ -1,2 +1,0 @@
-/** Code that the tools share for running under systemd. */
-package io.github.rollcall.process.internal;

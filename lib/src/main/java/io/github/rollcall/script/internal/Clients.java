@@ -1,0 +1,54 @@
+package io.github.rollcall.script.internal;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.script.internal.traffic.Hosts;
+import io.github.rollcall.script.internal.traffic.Outings;
+import io.github.rollcall.script.internal.traffic.ScriptClock;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the clients of a script at their first use. All their threads are daemon threads. Thread-safe. */
+@NullMarked
+public final class Clients implements AutoCloseable {
+    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ScriptOptions options;
+    private @Nullable AwsClients aws;
+    private @Nullable EtcdConnection etcd;
+    private @Nullable Outings outings;
+
+    public Clients(ScriptOptions options) {
+        this.options = options;
+    }
+
+    public synchronized AwsClients aws() {
+        if (aws == null) {
+            aws = options.aws().clients();
+        }
+        return aws;
+    }
+
+    public synchronized Outings outings() {
+        if (outings == null) {
+            outings = new Outings(aws(), Hosts.of(aws()), ScriptClock.system(), options.stateFolder());
+        }
+        return outings;
+    }
+
+    public synchronized EtcdConnection etcd() {
+        if (etcd == null) {
+            etcd = options.etcd().connect(ETCD_TIMEOUT);
+        }
+        return etcd;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (etcd != null) {
+            etcd.close();
+            etcd = null;
+        }
+    }
+}

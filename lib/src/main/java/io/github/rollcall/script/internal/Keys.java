@@ -1,0 +1,99 @@
+package io.github.rollcall.script.internal;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.lbmanager.DesiredState;
+import io.github.rollcall.lbmanager.api.LoadBalancerApis;
+import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.api.MemberSnapshot;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.ConfigPath;
+import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.script.Difference;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads and writes lbmanager's keys, and compares them with the load balancers. */
+@NullMarked
+public final class Keys {
+    /** This is the default of lbmanager. */
+    private static final int REQUESTS_PER_SECOND = 10;
+
+    private final EtcdConnection etcd;
+    private final ConfigPath path;
+
+    public Keys(EtcdConnection etcd, ConfigPath path) {
+        this.etcd = etcd;
+        this.path = path;
+    }
+
+    /** Returns the keys without the path, including malformed keys. */
+    public List<String> list() {
+        return etcd.all(path.key("")).stream()
+                .map(EtcdEntry::key)
+                .map(path::relative)
+                .toList();
+    }
+
+    public void put(String key) {
+        try {
+            MemberKey.parse(path.relative(key));
+        } catch (IllegalArgumentException e) {
+            throw new RollcallException(
+                    ExitCode.USAGE, "the key " + Printable.quote(key) + " is malformed: " + e.getMessage());
+        }
+        etcd.transaction().put(path.key(path.relative(key)), "").commit();
+    }
+
+    /** Returns false if the key did not exist. A malformed key can be deleted. */
+    public boolean delete(String key) {
+        String whole = path.key(path.relative(key));
+        boolean existed = etcd.get(whole).isPresent();
+        etcd.transaction().delete(whole).commit();
+        return existed;
+    }
+
+    public List<Difference> differences(AwsClients aws) {
+        DesiredState desired = new DesiredState(path.toString());
+        new PrefixWatcher(etcd, path.key(""), Duration.ofMinutes(1), desired::apply, reset -> {}).readOnce();
+        LoadBalancerApis apis = new LoadBalancerApis(aws, REQUESTS_PER_SECOND, () -> {});
+        List<Difference> differences = new ArrayList<>();
+        for (LoadBalancerId id : new TreeSet<>(desired.balancers())) {
+            MemberSnapshot actual = apis.of(id).members(Set.of(id)).get(id);
+            if (actual == null || actual.problem() != null) {
+                String problem = actual == null
+                        ? "the load balancer does not exist"
+                        : String.valueOf(actual.problem().getMessage());
+                differences.add(new Difference(id.toString(), List.of(), List.of(), Optional.of(problem)));
+                continue;
+            }
+            Set<Member> wanted = actual.complete(desired.members(id).members());
+            if (!wanted.equals(actual.members())) {
+                differences.add(new Difference(
+                        id.toString(),
+                        without(wanted, actual.members()),
+                        without(actual.members(), wanted),
+                        Optional.empty()));
+            }
+        }
+        return List.copyOf(differences);
+    }
+
+    private static List<String> without(Set<Member> members, Set<Member> others) {
+        return members.stream()
+                .filter(member -> !others.contains(member))
+                .map(Member::toString)
+                .sorted()
+                .toList();
+    }
+}

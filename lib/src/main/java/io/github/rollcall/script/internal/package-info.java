@@ -1,0 +1,2 @@
+/** Connects the entry point for scripts to AWS, etcd, notices, commands and clustercron's jobs. */
+package io.github.rollcall.script.internal;

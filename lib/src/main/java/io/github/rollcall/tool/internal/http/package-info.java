@@ -1,2 +1,0 @@
-/** The HTTP client for all requests that no SDK sends. */
-package io.github.rollcall.tool.internal.http;

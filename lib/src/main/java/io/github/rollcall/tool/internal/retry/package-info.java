@@ -1,2 +1,0 @@
-/** The loop that repeats a failed request. */
-package io.github.rollcall.tool.internal.retry;
