@@ -7,8 +7,8 @@ import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.clustercron.internal.check.FleetChecks;
 import io.github.rollcall.clustercron.internal.check.JobCommandCheck;
-import io.github.rollcall.clustercron.internal.check.MemberChecks;
 import io.github.rollcall.clustercron.internal.check.TimeZoneCheck;
 import io.github.rollcall.clustercron.internal.election.CacheSettings;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
@@ -64,7 +64,7 @@ public final class CronCheck {
         return Checklist.run(options, list -> {
             Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
             Fact<AwsClients> aws = AwsChecks.accountFor(list, clients, self);
-            MemberChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
+            FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
             if (cron.usesStore()) {
                 storage.s3()

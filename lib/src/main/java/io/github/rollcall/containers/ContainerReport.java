@@ -1,7 +1,7 @@
 package io.github.rollcall.containers;
 
 import io.github.rollcall.containers.internal.publish.ContainerView;
-import io.github.rollcall.containers.internal.publish.Publisher;
+import io.github.rollcall.containers.internal.publish.KeyWriter;
 import io.github.rollcall.containers.internal.rules.Discovery;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.process.Metrics;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the containers of etcd-presence on the status page and as metrics. Thread-safe. */
 @NullMarked
-record ContainerReport(Publisher publisher, ContainerWatcher watcher, Lifecycle lifecycle, Discovery discovery) {
+record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle lifecycle, Discovery discovery) {
     Status status(@Nullable String outage, List<String> warnings) {
         List<ContainerView> containers = publisher.views();
         List<Status.Notice> notices = new ArrayList<>(lifecycle.notices());

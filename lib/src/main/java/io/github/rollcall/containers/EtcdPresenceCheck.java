@@ -8,10 +8,10 @@ import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.check.internal.Remedies;
-import io.github.rollcall.containers.internal.check.BalancerChecks;
 import io.github.rollcall.containers.internal.check.ContainerChecks;
 import io.github.rollcall.containers.internal.check.HostAddressCheck;
-import io.github.rollcall.containers.internal.check.KeyChecks;
+import io.github.rollcall.containers.internal.check.ObservedBalancerChecks;
+import io.github.rollcall.containers.internal.check.PrefixChecks;
 import io.github.rollcall.containers.internal.docker.DockerNetwork;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
@@ -195,14 +195,14 @@ public final class EtcdPresenceCheck {
 
     private void checkEtcd(Checklist list, Fact<Host> host, Fact<List<Publication>> publications) {
         Fact<EtcdConnection> etcd = EtcdChecks.cluster(list, etcdOptions);
-        KeyChecks.access(list, etcd, options.root() + "/");
+        PrefixChecks.access(list, etcd, options.root() + "/");
         discovery.dns().ifPresent(dns -> {
-            KeyChecks.dns(list, etcd, dns, publications);
+            PrefixChecks.dns(list, etcd, dns, publications);
             ContainerChecks.dnsNames(list, dns, etcd, publications);
         });
         if (discovery.announcePath().isPresent()) {
-            KeyChecks.journal(list, etcd, host);
-            KeyChecks.announcements(list, etcd, publications);
+            PrefixChecks.journal(list, etcd, host);
+            PrefixChecks.announcements(list, etcd, publications);
         }
     }
 
@@ -220,7 +220,7 @@ public final class EtcdPresenceCheck {
         Fact<AwsClients> account = AwsChecks.accountFor(list, clients, instance);
         HookChecks.add(list, account, instance, drain.hooks());
         if (discovery.announcePath().isPresent()) {
-            BalancerChecks.add(
+            ObservedBalancerChecks.add(
                     list,
                     account,
                     publications,

@@ -7,8 +7,8 @@ import io.github.rollcall.containers.internal.publish.ConflictWatch;
 import io.github.rollcall.containers.internal.publish.Draining;
 import io.github.rollcall.containers.internal.publish.HostTraffic;
 import io.github.rollcall.containers.internal.publish.KeySettings;
+import io.github.rollcall.containers.internal.publish.KeyWriter;
 import io.github.rollcall.containers.internal.publish.Listing;
-import io.github.rollcall.containers.internal.publish.Publisher;
 import io.github.rollcall.containers.internal.rules.Discovery;
 import io.github.rollcall.containers.internal.rules.Host;
 import io.github.rollcall.containers.internal.rules.HostLookup;
@@ -68,7 +68,7 @@ public final class EtcdPresenceService implements Monitored {
     private final HostTraffic traffic;
     private final ContainerReport report;
     private final ContainerWatcher watcher;
-    private final Publisher publisher;
+    private final KeyWriter publisher;
     private final OutageLog etcdOutage = new OutageLog(Log.of("etcd"));
     private final OutageLog metadataOutage = new OutageLog(Log.of("metadata"));
 
@@ -181,7 +181,7 @@ public final class EtcdPresenceService implements Monitored {
                 options.interval,
                 shutdown::nanoTime);
         watcher = new ContainerWatcher(docker, options, this.discovery::needsDetails, networks::refresh, shutdown);
-        publisher = new Publisher(
+        publisher = new KeyWriter(
                 etcd, new KeySettings(options.root(), options.names, options.ttl, options.interval), this::keysChanged);
         conflicts = this.discovery.isForOtherHosts()
                 ? Optional.of(new ConflictWatch(etcd, publisher, this.discovery.dns(), options.interval))

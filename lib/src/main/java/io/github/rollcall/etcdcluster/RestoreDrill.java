@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.Sizes;
-import io.github.rollcall.etcdcluster.backup.internal.Attempts;
+import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.SpaceNeeded;
@@ -62,7 +62,7 @@ public final class RestoreDrill {
     private final Path folder;
     private final ClusterOptions cluster;
     private final Supplier<Optional<String>> group;
-    private final Attempts attempts;
+    private final BackupWork attempts;
     private final Log log = Log.of("verify");
 
     /**
@@ -95,7 +95,7 @@ public final class RestoreDrill {
         this.backups = backups;
         this.folder = folder;
         this.cluster = cluster;
-        this.attempts = new Attempts(patience, shutdown);
+        this.attempts = new BackupWork(patience, shutdown);
     }
 
     /**

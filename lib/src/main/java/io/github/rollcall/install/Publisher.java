@@ -79,7 +79,7 @@ public final class Publisher {
                         ExitCode.CONFIG,
                         page + " exists and was not written by publish; move it, or choose another --to");
             }
-            Publication publication = new Publication(checkout, repository, folder, base);
+            PublishedFiles publication = new PublishedFiles(checkout, repository, folder, base);
             // The slow steps come first, so that a failure does not leave new scripts beside an old library.
             publication.addBundles(maker);
             preparation.run();
@@ -118,7 +118,7 @@ public final class Publisher {
         try (TemporaryFolder folder = new TemporaryFolder("publish")) {
             CatalogBranch copy = CatalogBranch.checkOut(target, branch, folder.path());
             preparation.run();
-            Publication publication = new Publication(checkout, repository, folder.path(), base);
+            PublishedFiles publication = new PublishedFiles(checkout, repository, folder.path(), base);
             publication.addLibrariesAndScripts();
             publication.addReadme();
             publication.finish();

@@ -13,7 +13,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
 import io.github.rollcall.lbmanager.internal.replica.Activation;
-import io.github.rollcall.lbmanager.internal.replica.HealthCache;
+import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
 import io.github.rollcall.lbmanager.internal.replica.Leadership;
 import io.github.rollcall.lbmanager.internal.replica.ManagerMetrics;
 import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
@@ -114,7 +114,7 @@ public final class ManagerService implements Monitored {
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
         activation = new Activation(loop, watcher::catchUp, this::loadRecords, this::activated, threads);
         stepDown = new StepDownPolicy(resync);
-        status = new ManagerStatus(loop, desired, new HealthCache(apis::of, resync, threads, clock), history);
+        status = new ManagerStatus(loop, desired, new HealthOnDemand(apis::of, resync, threads, clock), history);
         metrics = new ManagerMetrics(loop, desired, watcher, aws);
     }
 

@@ -15,7 +15,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.lbmanager.internal.reconcile.RecordSetUpdate;
-import io.github.rollcall.lbmanager.internal.replica.HealthCache;
+import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
 import io.github.rollcall.lbmanager.internal.replica.LoadBalancerView;
 import io.github.rollcall.lbmanager.internal.replica.StatusTable;
 import io.github.rollcall.loadbalancer.Member;
@@ -205,7 +205,7 @@ public final class Survey {
 
     private Map<Member, MemberHealth> health(LoadBalancerId id, Observation.Members actual) {
         try {
-            return HealthCache.read(apis.of(id), id, actual);
+            return HealthOnDemand.read(apis.of(id), id, actual);
         } catch (RollcallException e) {
             raise(e.exit());
             Log.of(id.toString()).error("cannot read the health of the members: " + e.getMessage());

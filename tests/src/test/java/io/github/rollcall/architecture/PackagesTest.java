@@ -103,6 +103,15 @@ class PackagesTest {
                 .allSatisfy((name, types) -> assertThat(types).as(name).isGreaterThanOrEqualTo(3));
     }
 
+    @Test
+    void noTwoFilesHaveTheSameName() {
+        assertThat(LIBRARY)
+                .filteredOn(PackagesTest::isSourceFile)
+                .extracting(JavaClass::getSimpleName)
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
+    }
+
     private static boolean isSourceFile(JavaClass type) {
         return type.isTopLevelClass() && !type.getSimpleName().equals("package-info");
     }

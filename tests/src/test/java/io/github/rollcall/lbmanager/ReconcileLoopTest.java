@@ -13,7 +13,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerState;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
-import io.github.rollcall.lbmanager.internal.replica.HealthCache;
+import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
 import io.github.rollcall.lbmanager.internal.replica.Leadership;
 import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
 import io.github.rollcall.loadbalancer.Member;
@@ -51,7 +51,7 @@ class ReconcileLoopTest {
             time,
             clock);
     private final ManagerStatus status =
-            new ManagerStatus(loop, keys, new HealthCache(id -> aws, Duration.ofMinutes(1), time, clock), history);
+            new ManagerStatus(loop, keys, new HealthOnDemand(id -> aws, Duration.ofMinutes(1), time, clock), history);
     private int healthCalls;
     private int calls;
     private int failures;

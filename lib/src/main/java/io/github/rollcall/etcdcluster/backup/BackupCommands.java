@@ -1,6 +1,6 @@
 package io.github.rollcall.etcdcluster.backup;
 
-import io.github.rollcall.etcdcluster.backup.internal.Attempts;
+import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class BackupCommands {
     private final BackupService service;
-    private final Attempts attempts;
+    private final BackupWork attempts;
     private final Log log = Log.of("backup");
 
     /**
@@ -27,7 +27,7 @@ public final class BackupCommands {
      */
     public BackupCommands(BackupService service, Duration patience, Shutdown shutdown) {
         this.service = service;
-        this.attempts = new Attempts(patience, shutdown);
+        this.attempts = new BackupWork(patience, shutdown);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.etcdcluster.backup.internal.Attempts;
+import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
 import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
 import io.github.rollcall.tool.ExitCode;
@@ -113,7 +113,7 @@ public final class BackupOptions extends OptionGroup {
             return;
         }
         try {
-            new Attempts(Duration.ZERO, shutdown.get()).once(store::list);
+            new BackupWork(Duration.ZERO, shutdown.get()).once(store::list);
         } catch (RollcallException e) {
             if (e.exit() == ExitCode.USAGE) {
                 throw e;

@@ -4,10 +4,10 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.MemberUpkeep;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
-import io.github.rollcall.etcdcluster.upkeep.Departure.Attempt;
-import io.github.rollcall.etcdcluster.upkeep.Departure.Saved;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
+import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Attempt;
+import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Saved;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Performs membership changes and final backups, and records their outcome. Not thread-safe, except for {@link #tasks}. */
 @NullMarked
-final class MemberCare implements Departure.Actions {
+final class MemberCare implements TerminationPlan.Actions {
     private final MemberUpkeep members;
     private final LocalMember local;
     private final LeaveLock lock;

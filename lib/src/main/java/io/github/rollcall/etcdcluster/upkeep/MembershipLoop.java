@@ -25,7 +25,7 @@ final class MembershipLoop {
     /** The member stays. The presence is the last one that was acted on. */
     private record Staying(Presence handled) implements Phase {}
 
-    private record Leaving(Departure departure) implements Phase {}
+    private record Leaving(TerminationPlan departure) implements Phase {}
 
     private record Released() implements Phase {}
 
@@ -74,9 +74,9 @@ final class MembershipLoop {
             return phase;
         }
         lifecycle.report(Progress.IN_TRANSITION);
-        Departure departure = phase instanceof Leaving leaving
+        TerminationPlan departure = phase instanceof Leaving leaving
                 ? leaving.departure()
-                : new Departure(care, leaveTimeout, InstantSource.system());
+                : new TerminationPlan(care, leaveTimeout, InstantSource.system());
         return departure.step(Optional.ofNullable(notice.deadline())) ? new Released() : new Leaving(departure);
     }
 

@@ -30,7 +30,7 @@ class MemberCareTest {
                 MemberCare care = new MemberCare(
                         members, local, new LeaveLock(node.etcd()), Optional.empty(), new ChangeHistory());
 
-                String log = InProcess.logOf(() -> assertThat(care.leave()).isEqualTo(Departure.Attempt.FAILED));
+                String log = InProcess.logOf(() -> assertThat(care.leave()).isEqualTo(TerminationPlan.Attempt.FAILED));
 
                 assertThat(log).contains("has to wait for its turn");
                 assertThat(lab.members()).hasSize(3);

@@ -10,7 +10,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.upkeep.internal.Certificates;
 import io.github.rollcall.etcdcluster.upkeep.internal.ClusterSurvey;
 import io.github.rollcall.etcdcluster.upkeep.internal.ClusterSurvey.Roster;
-import io.github.rollcall.etcdcluster.upkeep.internal.MemberHealth;
+import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition;
 import io.github.rollcall.etcdcluster.upkeep.internal.Risk;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
@@ -79,7 +79,7 @@ class WatchHealthTest {
                 survey.checkMembers();
 
                 assertThat(survey.risks()).extracting(Risk::level).containsExactly(Level.WARNING);
-                assertThat(survey.outlook().members()).singleElement().matches(MemberHealth::isServing);
+                assertThat(survey.outlook().members()).singleElement().matches(MemberCondition::isServing);
             }
         }
     }

@@ -23,14 +23,14 @@ public final class ConflictWatch {
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
 
     private final EtcdConnection etcd;
-    private final Publisher publisher;
+    private final KeyWriter publisher;
     private final Optional<DnsRecords> dns;
     private final Duration interval;
     private final Semaphore changes = new Semaphore(0);
     private final OutageLog outage = new OutageLog(Log.of("conflicts"));
     private List<Conflict> known = List.of();
 
-    public ConflictWatch(EtcdConnection etcd, Publisher publisher, Optional<DnsRecords> dns, Duration interval) {
+    public ConflictWatch(EtcdConnection etcd, KeyWriter publisher, Optional<DnsRecords> dns, Duration interval) {
         this.etcd = etcd;
         this.publisher = publisher;
         this.dns = dns;

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of one container name under one lease, and the log of their changes. {@link Publisher} guards it. */
+/** The keys of one container name under one lease, and the log of their changes. {@link KeyWriter} guards it. */
 @NullMarked
 final class ContainerPresence {
     private static final String NOT_RUNNING = "not running";

@@ -41,7 +41,7 @@ public record ContainerView(
                 String name = announcement.member().toString();
                 members.add(
                         claims.isSuperseded(publication, announcement)
-                                ? new Status.Member(name, false, false, Level.OK, "", Publisher.SUPERSEDED)
+                                ? new Status.Member(name, false, false, Level.OK, "", KeyWriter.SUPERSEDED)
                                 : announced(name, shared.getOrDefault(announcement.key(), lease)));
             }
             presence.dnsNames().forEach(name -> members.add(member("DNS " + name, lease)));

@@ -2,7 +2,7 @@ package io.github.rollcall.etcdcluster.upkeep.internal;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.etcdcluster.upkeep.internal.MemberHealth.State;
+import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
 import io.github.rollcall.process.Status.Level;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
@@ -49,7 +49,7 @@ public final class ClusterSurvey implements AutoCloseable {
     private final MemberZones zones;
     private final Certificates certificates;
     private final Log log = Log.of("watch");
-    private volatile Map<Long, MemberHealth> states = Map.of();
+    private volatile Map<Long, MemberCondition> states = Map.of();
     private volatile List<CertificateExpiry> expiries = List.of();
     private List<Risk> logged = List.of();
     private Optional<EtcdMember> certificatesOf = Optional.empty();
@@ -74,7 +74,7 @@ public final class ClusterSurvey implements AutoCloseable {
     /** Probes the members once, logs what has changed, and returns the time until the next step. */
     public Duration checkMembers() {
         List<EtcdMember> members = roster.get().members();
-        List<MemberHealth> found = probe.probe(members);
+        List<MemberCondition> found = probe.probe(members);
         if (found.stream().anyMatch(this::isNewFailure)) {
             // A member that leaves in order hands over the leadership and exits. Neither is a failure.
             refresh.run();
@@ -104,11 +104,11 @@ public final class ClusterSurvey implements AutoCloseable {
 
     /** Returns the state and zone of each current member. */
     public QuorumOutlook outlook() {
-        Map<Long, MemberHealth> known = states;
+        Map<Long, MemberCondition> known = states;
         return new QuorumOutlook(
                 roster.get().members().stream()
                         .map(member -> known.getOrDefault(
-                                member.id(), new MemberHealth(member, State.UNKNOWN, "not checked yet")))
+                                member.id(), new MemberCondition(member, State.UNKNOWN, "not checked yet")))
                         .toList(),
                 zones.known());
     }
@@ -130,13 +130,13 @@ public final class ClusterSurvey implements AutoCloseable {
         probe.close();
     }
 
-    private boolean isNewFailure(MemberHealth health) {
-        MemberHealth before = states.get(health.member().id());
+    private boolean isNewFailure(MemberCondition health) {
+        MemberCondition before = states.get(health.member().id());
         return health.state().level() == Level.ERROR && (before == null || before.state() != health.state());
     }
 
-    private void logChange(MemberHealth health) {
-        MemberHealth before = states.get(health.member().id());
+    private void logChange(MemberCondition health) {
+        MemberCondition before = states.get(health.member().id());
         if (before == null ? health.isServing() : before.state() == health.state()) {
             return;
         }

@@ -3,7 +3,7 @@ package io.github.rollcall.etcdcluster.upkeep.internal;
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.etcdcluster.upkeep.internal.MemberHealth.State;
+import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -31,15 +31,15 @@ final class MemberProbe implements AutoCloseable {
     }
 
     /** Probes the members concurrently, so that unreachable members cost one timeout in total. */
-    List<MemberHealth> probe(List<EtcdMember> members) {
-        List<CompletableFuture<MemberHealth>> requests = members.stream()
+    List<MemberCondition> probe(List<EtcdMember> members) {
+        List<CompletableFuture<MemberCondition>> requests = members.stream()
                 .map(member -> CompletableFuture.supplyAsync(() -> probe(member), threads))
                 .toList();
-        List<MemberHealth> found =
+        List<MemberCondition> found =
                 requests.stream().map(CompletableFuture::join).toList();
         // A new connection notices a restarted member at once, while an old one would wait for its backoff.
         closeAllBut(found.stream()
-                .filter(MemberHealth::isServing)
+                .filter(MemberCondition::isServing)
                 .flatMap(health -> health.member().clientUrls().stream())
                 .toList());
         return found;
@@ -50,8 +50,8 @@ final class MemberProbe implements AutoCloseable {
         closeAllBut(List.of());
     }
 
-    private MemberHealth probe(EtcdMember member) {
-        MemberHealth health = new MemberHealth(member, State.NOT_STARTED, "");
+    private MemberCondition probe(EtcdMember member) {
+        MemberCondition health = new MemberCondition(member, State.NOT_STARTED, "");
         for (String url : member.clientUrls()) {
             health = probe(member, url);
             if (health.state() != State.UNREACHABLE) {
@@ -61,26 +61,26 @@ final class MemberProbe implements AutoCloseable {
         return health;
     }
 
-    private MemberHealth probe(EtcdMember member, String url) {
+    private MemberCondition probe(EtcdMember member, String url) {
         State ifItFails = State.UNREACHABLE;
         try {
             EtcdMaintenance connection =
                     connections.computeIfAbsent(url, key -> new EtcdMaintenance(etcd, URI.create(key), TIMEOUT));
             EtcdMaintenance.Report report = connection.report();
             if (report.memberId() != member.id()) {
-                return new MemberHealth(member, State.UNREACHABLE, "another etcd member responds at " + url);
+                return new MemberCondition(member, State.UNREACHABLE, "another etcd member responds at " + url);
             }
             if (member.learner()) {
-                return new MemberHealth(member, State.LEARNER, "");
+                return new MemberCondition(member, State.LEARNER, "");
             }
             ifItFails = State.NO_QUORUM;
             connection.confirmedRevision();
-            return new MemberHealth(member, report.leaderId() == member.id() ? State.LEADER : State.FOLLOWER, "");
+            return new MemberCondition(member, report.leaderId() == member.id() ? State.LEADER : State.FOLLOWER, "");
         } catch (RollcallException e) {
             boolean isOwnFault = e.exit() == ExitCode.REFUSED || e.exit() == ExitCode.CONFIG;
-            return new MemberHealth(member, isOwnFault ? State.UNKNOWN : ifItFails, String.valueOf(e.getMessage()));
+            return new MemberCondition(member, isOwnFault ? State.UNKNOWN : ifItFails, String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException e) {
-            return new MemberHealth(member, State.UNKNOWN, "the client URL " + url + " is not supported");
+            return new MemberCondition(member, State.UNKNOWN, "the client URL " + url + " is not supported");
         }
     }
 

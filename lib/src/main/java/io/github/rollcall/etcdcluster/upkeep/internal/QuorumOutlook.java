@@ -1,6 +1,6 @@
 package io.github.rollcall.etcdcluster.upkeep.internal;
 
-import io.github.rollcall.etcdcluster.upkeep.internal.MemberHealth.State;
+import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
 import io.github.rollcall.process.Status.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * @param zones the Availability Zone by member name, as far as it is known
  */
 @NullMarked
-public record QuorumOutlook(List<MemberHealth> members, Map<String, String> zones) {
+public record QuorumOutlook(List<MemberCondition> members, Map<String, String> zones) {
     /** Whether the cluster would survive the loss of any one zone. */
     public sealed interface Spread {
         /** The voting members outside any one zone form a quorum. */
@@ -33,7 +33,7 @@ public record QuorumOutlook(List<MemberHealth> members, Map<String, String> zone
 
     /** Returns how many more members can fail, which is negative without a quorum, or empty if a member's state is unknown. */
     public OptionalInt failuresTolerated() {
-        List<MemberHealth> voters = voters();
+        List<MemberCondition> voters = voters();
         if (voters.isEmpty() || voters.stream().anyMatch(voter -> voter.state() == State.UNKNOWN)) {
             return OptionalInt.empty();
         }
@@ -42,7 +42,7 @@ public record QuorumOutlook(List<MemberHealth> members, Map<String, String> zone
 
     /** Returns how the voting members are spread over the zones, whatever their states are. */
     public Spread spread() {
-        List<MemberHealth> voters = voters();
+        List<MemberCondition> voters = voters();
         Map<String, Long> byZone = voters.stream()
                 .flatMap(voter -> zoneOf(voter).stream())
                 .collect(Collectors.groupingBy(zone -> zone, TreeMap::new, Collectors.counting()));
@@ -87,15 +87,15 @@ public record QuorumOutlook(List<MemberHealth> members, Map<String, String> zone
         return risks;
     }
 
-    private List<MemberHealth> voters() {
+    private List<MemberCondition> voters() {
         return members.stream().filter(health -> !health.member().learner()).toList();
     }
 
     long serving() {
-        return members.stream().filter(MemberHealth::isServing).count();
+        return members.stream().filter(MemberCondition::isServing).count();
     }
 
-    private Optional<String> zoneOf(MemberHealth health) {
+    private Optional<String> zoneOf(MemberCondition health) {
         return Optional.ofNullable(zones.get(health.member().name()));
     }
 

@@ -15,7 +15,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.announce.AnnounceWaits;
-import io.github.rollcall.lbmanager.internal.replica.HealthCache;
+import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Reason;
@@ -149,7 +149,7 @@ public final class AnnounceCheck {
         try {
             LoadBalancerApi api = apis.of(id);
             var unused = list.attempt(
-                    () -> BalancerChecks.read(api, id).known().map(actual -> HealthCache.read(api, id, actual)));
+                    () -> BalancerChecks.read(api, id).known().map(actual -> HealthOnDemand.read(api, id, actual)));
         } catch (RollcallException e) {
             // A load balancer that was read but must not be changed is reported below.
             boolean isUnusable = e.exit() == ExitCode.CONFIG && e.getCause() == null;

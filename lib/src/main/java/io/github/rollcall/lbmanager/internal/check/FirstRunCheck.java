@@ -9,7 +9,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.lbmanager.internal.reconcile.RecordSetUpdate;
-import io.github.rollcall.lbmanager.internal.replica.HealthCache;
+import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.RollcallException;
@@ -58,7 +58,7 @@ final class FirstRunCheck {
     static String withHealth(Set<Member> members, LoadBalancerApi api, LoadBalancerId id, Observation.Members actual) {
         Map<Member, MemberHealth> health;
         try {
-            health = HealthCache.read(api, id, actual);
+            health = HealthOnDemand.read(api, id, actual);
         } catch (RollcallException e) {
             // The row for the health reports the failure.
             return MemberNames.of(members) + " (health unknown)";

@@ -38,11 +38,11 @@ public final class ManagerStatus {
 
     private final ReconcileLoop loop;
     private final KeyIndex desired;
-    private final HealthCache health;
+    private final HealthOnDemand health;
     private final ChangeHistory history;
     private volatile Optional<String> noKeysHint = Optional.empty();
 
-    public ManagerStatus(ReconcileLoop loop, KeyIndex desired, HealthCache health, ChangeHistory history) {
+    public ManagerStatus(ReconcileLoop loop, KeyIndex desired, HealthOnDemand health, ChangeHistory history) {
         this.loop = loop;
         this.desired = desired;
         this.health = health;

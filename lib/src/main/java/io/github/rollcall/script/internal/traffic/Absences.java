@@ -66,7 +66,7 @@ final class Absences {
 
     /** A {@code takeOut} becomes final when its script finishes. Until then, a claim shows that the script is still running. */
     private void settleAtTheEnd(String key) {
-        Claims running = new Claims(folder());
+        MemberLocks running = new MemberLocks(folder());
         running.take(RUNNING + key);
         life.onEnd(isFinished -> {
             try (running) {
@@ -120,7 +120,7 @@ final class Absences {
 
     /** Returns true if the absence comes from another run, and that run has ended. */
     boolean isAbandoned(Absence absence) {
-        return !ofThisRun.contains(absence.key()) && !Claims.isTaken(folder(), absence.key());
+        return !ofThisRun.contains(absence.key()) && !MemberLocks.isTaken(folder(), absence.key());
     }
 
     /** Returns the temporary absences of one load balancer, given its current members. */
@@ -139,7 +139,7 @@ final class Absences {
                 absence -> absence.script().equals(life.id())
                         && absence.place().equals(place.key())
                         && isAbandoned(absence)
-                        && !Claims.isTaken(folder(), RUNNING + absence.key())
+                        && !MemberLocks.isTaken(folder(), RUNNING + absence.key())
                         && !(isInService(absence, listed) && isOlder(absence, SETTLED)),
                 absence -> isInService(absence, listed));
     }
@@ -183,7 +183,7 @@ final class Absences {
     }
 
     private boolean applies(Absence absence, boolean isInService) {
-        if (Claims.isTaken(folder(), absence.key())) {
+        if (MemberLocks.isTaken(folder(), absence.key())) {
             return true;
         }
         if (!isInService) {

@@ -23,13 +23,13 @@ final class LastMemberGuard {
     private static final String CHECKING = "checking";
 
     /** One load balancer at one moment. */
-    private record View(List<Target> targets, List<MemberHealth> listed, List<Absence> away) {
+    private record View(List<ChangedMember> targets, List<MemberHealth> listed, List<Absence> away) {
         Place place() {
             return targets.get(0).place();
         }
 
         Set<Member> leaving() {
-            return targets.stream().map(Target::member).collect(Collectors.toSet());
+            return targets.stream().map(ChangedMember::member).collect(Collectors.toSet());
         }
 
         Verdict verdict() {
@@ -57,10 +57,10 @@ final class LastMemberGuard {
     }
 
     private final Absences absences;
-    private final List<List<Target>> byPlace;
-    private final List<List<Target>> covered = new ArrayList<>();
+    private final List<List<ChangedMember>> byPlace;
+    private final List<List<ChangedMember>> covered = new ArrayList<>();
 
-    LastMemberGuard(Absences absences, List<Target> targets) {
+    LastMemberGuard(Absences absences, List<ChangedMember> targets) {
         this.absences = absences;
         byPlace = List.copyOf(targets.stream()
                 .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
@@ -69,7 +69,7 @@ final class LastMemberGuard {
 
     /** Only warns, for {@code takeOut}, whose purpose can be to empty a load balancer. */
     void warn() {
-        for (List<Target> targets : byPlace) {
+        for (List<ChangedMember> targets : byPlace) {
             try {
                 warnIfLast(view(targets));
             } catch (RollcallException e) {
@@ -81,7 +81,7 @@ final class LastMemberGuard {
     /** Waits while another member is about to serve, refuses to take out the last healthy one, and otherwise runs the action. */
     void admit(Retry retry, Runnable action) {
         Optional<View> refused = retry.get(() -> {
-            try (Claims claims = new Claims(absences.folder())) {
+            try (MemberLocks claims = new MemberLocks(absences.folder())) {
                 if (!claims.take(CHECKING)) {
                     throw new RollcallException(ExitCode.TEMPORARY, "another script is about to take a member out");
                 }
@@ -114,7 +114,7 @@ final class LastMemberGuard {
             warnOfOtherPorts(view);
             if (view.verdict() == Verdict.COVERED
                     && view.targets.stream()
-                            .anyMatch(one -> one.origin() == Target.Origin.UNRECORDED
+                            .anyMatch(one -> one.origin() == ChangedMember.Origin.UNRECORDED
                                     && one.absence().wasHealthy())) {
                 covered.add(view.targets);
             }
@@ -125,7 +125,7 @@ final class LastMemberGuard {
 
     /** Fails if the other members have stopped serving during the drain, for example because of a script on another host. */
     void confirm(Retry retry) {
-        for (List<Target> targets : covered) {
+        for (List<ChangedMember> targets : covered) {
             View view = new View(targets, retry.get(targets.get(0).place().balancer()::health), List.of());
             if (view.verdict() != Verdict.COVERED) {
                 throw new RollcallException(
@@ -136,7 +136,7 @@ final class LastMemberGuard {
         }
     }
 
-    private View view(List<Target> targets) {
+    private View view(List<ChangedMember> targets) {
         Place place = targets.get(0).place();
         List<MemberHealth> listed = place.balancer().health();
         return new View(targets, listed, absences.in(place, listed));

@@ -1,6 +1,6 @@
 package io.github.rollcall.script.internal.traffic;
 
-import io.github.rollcall.script.internal.traffic.Target.Origin;
+import io.github.rollcall.script.internal.traffic.ChangedMember.Origin;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.ExitWatch;
@@ -22,7 +22,7 @@ final class Outing {
     private final ExitWatch exit = new ExitWatch(this::report);
 
     /** Holds the members that may be out, by key. The thread of a shutdown hook also reads it. */
-    private final Map<String, Target> out = new ConcurrentSkipListMap<>();
+    private final Map<String, ChangedMember> out = new ConcurrentSkipListMap<>();
 
     Outing(ScriptClock clock, Absences absences, Traffic traffic) {
         this.clock = clock;
@@ -30,7 +30,7 @@ final class Outing {
         this.traffic = traffic;
     }
 
-    void takeOut(List<Target> targets) {
+    void takeOut(List<ChangedMember> targets) {
         watched(() -> {
             new LastMemberGuard(absences, targets).warn();
             record(targets);
@@ -38,7 +38,7 @@ final class Outing {
         });
     }
 
-    void putBack(List<Target> targets) {
+    void putBack(List<ChangedMember> targets) {
         watched(() -> {
             targets.stream()
                     .filter(one -> one.isOurs() && one.origin() != Origin.UNRECORDED)
@@ -47,7 +47,7 @@ final class Outing {
         });
     }
 
-    void whileOut(List<Target> targets, Runnable block) {
+    void whileOut(List<ChangedMember> targets, Runnable block) {
         targets.stream().filter(one -> one.origin() == Origin.LEFT_OUT).forEach(one -> {
             one.log().info("continuing after an earlier run left it out", "member", one.member());
             out.put(one.absence().key(), one);
@@ -75,19 +75,19 @@ final class Outing {
         }
     }
 
-    private void record(List<Target> targets) {
+    private void record(List<ChangedMember> targets) {
         update(targets, absence -> absence.deregisteredAt(clock.time().instant()));
     }
 
-    private void drain(List<Target> targets) {
-        List<Target> deregistered = traffic.deregister(targets);
+    private void drain(List<ChangedMember> targets) {
+        List<ChangedMember> deregistered = traffic.deregister(targets);
         record(targets);
         update(traffic.awaitDrained(deregistered), Absence::drained);
         traffic.throwFailures();
     }
 
     /** The block must not run after a failed drain. A member that an earlier run left out is not registered then. */
-    private void drainOrUndo(List<Target> targets, LastMemberGuard guard) {
+    private void drainOrUndo(List<ChangedMember> targets, LastMemberGuard guard) {
         try {
             exit.interruptOnExit();
             throwIfInterrupted();
@@ -101,7 +101,7 @@ final class Outing {
             boolean wasInterrupted = Thread.interrupted();
             String outcome = "the block did not run";
             try {
-                List<Target> serving = latest(targets).stream()
+                List<ChangedMember> serving = latest(targets).stream()
                         .filter(one -> one.isOurs() && one.origin() != Origin.LEFT_OUT)
                         .toList();
                 giveBack(serving);
@@ -122,7 +122,7 @@ final class Outing {
         }
     }
 
-    private void giveBack(List<Target> targets) {
+    private void giveBack(List<ChangedMember> targets) {
         targets.stream().filter(one -> !one.isOurs()).forEach(one -> one.log()
                 .warn("stays out, because it was already draining", "member", one.member()));
         update(
@@ -130,8 +130,8 @@ final class Outing {
                         .filter(one -> out.containsKey(one.absence().key()))
                         .toList(),
                 Absence::returning);
-        List<Target> registered =
-                traffic.register(targets.stream().filter(Target::isOurs).toList());
+        List<ChangedMember> registered =
+                traffic.register(targets.stream().filter(ChangedMember::isOurs).toList());
         traffic.awaitBack(registered, exit::isExiting).forEach((one, isConfirmed) -> {
             if (isConfirmed) {
                 absences.forget(one.absence());
@@ -141,16 +141,18 @@ final class Outing {
         traffic.throwFailures();
     }
 
-    private void update(List<Target> targets, Function<Absence, Absence> change) {
-        latest(targets).stream().filter(Target::isOurs).forEach(one -> remember(one.with(change.apply(one.absence()))));
+    private void update(List<ChangedMember> targets, Function<Absence, Absence> change) {
+        latest(targets).stream()
+                .filter(ChangedMember::isOurs)
+                .forEach(one -> remember(one.with(change.apply(one.absence()))));
     }
 
-    private void remember(Target target) {
+    private void remember(ChangedMember target) {
         absences.save(target.absence());
         out.put(target.absence().key(), target);
     }
 
-    private List<Target> latest(List<Target> targets) {
+    private List<ChangedMember> latest(List<ChangedMember> targets) {
         return targets.stream()
                 .map(one -> out.getOrDefault(one.absence().key(), one))
                 .toList();
@@ -158,7 +160,7 @@ final class Outing {
 
     private void report() {
         for (String key : List.copyOf(out.keySet())) {
-            Target one = out.remove(key);
+            ChangedMember one = out.remove(key);
             if (one != null) {
                 String state = one.absence().isReturning() ? "is not confirmed to be back" : "stays out";
                 one.log().warn(state + "; " + absences.remedy(one.absence()), "member", one.member());

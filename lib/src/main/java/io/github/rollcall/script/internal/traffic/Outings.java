@@ -9,7 +9,7 @@ import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.traffic.Absence.Intent;
 import io.github.rollcall.script.internal.traffic.Absence.Owner;
 import io.github.rollcall.script.internal.traffic.Balancers.Row;
-import io.github.rollcall.script.internal.traffic.Target.Origin;
+import io.github.rollcall.script.internal.traffic.ChangedMember.Origin;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
@@ -181,7 +181,7 @@ public final class Outings {
     public void putBack(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
         Traffic traffic = new Traffic(clock, timeout);
-        List<Target> targets = targets(List.of(), absences.recordedFor(owner), Call.PUT_BACK, traffic);
+        List<ChangedMember> targets = targets(List.of(), absences.recordedFor(owner), Call.PUT_BACK, traffic);
         if (targets.isEmpty()) {
             traffic.throwFailures();
             Found found = search(owner, traffic.retry());
@@ -194,7 +194,7 @@ public final class Outings {
             LOG.info("nothing to put back, because it is in service", "member", instance);
             return;
         }
-        try (Claims claims = new Claims(absences.folder())) {
+        try (MemberLocks claims = new MemberLocks(absences.folder())) {
             claim(claims, targets);
             new Outing(clock, absences, traffic).putBack(targets);
         }
@@ -218,7 +218,7 @@ public final class Outings {
         List<Absence> leftOut = members instanceof Found found
                 ? found.leftOut().stream().filter(Absence::isTemporary).toList()
                 : List.of();
-        List<Target> targets = targets(members, leftOut, Call.WHILE_OUT, traffic);
+        List<ChangedMember> targets = targets(members, leftOut, Call.WHILE_OUT, traffic);
         traffic.throwFailures();
         if (targets.isEmpty()) {
             throw members instanceof Found found
@@ -226,7 +226,7 @@ public final class Outings {
                     : new RollcallException(
                             ExitCode.CONFIG, "the list of registrations is empty, so the block did not run");
         }
-        try (Claims claims = new Claims(absences.folder())) {
+        try (MemberLocks claims = new MemberLocks(absences.folder())) {
             claim(claims, targets);
             new Outing(clock, absences, traffic).whileOut(targets, block);
         }
@@ -246,8 +246,8 @@ public final class Outings {
                 : "; a script took out " + recorded + "; " + recorded.get(0).remedy();
     }
 
-    private static void claim(Claims claims, List<Target> targets) {
-        for (Target one : targets) {
+    private static void claim(MemberLocks claims, List<ChangedMember> targets) {
+        for (ChangedMember one : targets) {
             if (!claims.take(one.absence().key())) {
                 throw new RollcallException(
                         ExitCode.TEMPORARY, one + " is being handled by a script that is still running");
@@ -262,7 +262,7 @@ public final class Outings {
     }
 
     /** Looks up the load balancers. A lookup that fails is left to {@code traffic}, and its members are omitted. */
-    private List<Target> targets(List<Registration> members, List<Absence> leftOut, Call call, Traffic traffic) {
+    private List<ChangedMember> targets(List<Registration> members, List<Absence> leftOut, Call call, Traffic traffic) {
         Set<String> given = members.stream().map(Registration::balancer).collect(Collectors.toSet());
         List<String> names = Stream.concat(
                         members.stream().map(Registration::balancer),
@@ -280,12 +280,12 @@ public final class Outings {
                 Log.of(name).warn("no longer exists, so the member that was left out of it is ignored");
             }
         });
-        Map<String, Target> targets = new LinkedHashMap<>();
+        Map<String, ChangedMember> targets = new LinkedHashMap<>();
         Optional<Owner> owner = members instanceof Found found ? Optional.of(found.owner()) : Optional.empty();
         for (Registration member : members) {
             Place place = places.get(member.balancer());
             if (place != null) {
-                Target target = target(place, member, owner, call);
+                ChangedMember target = target(place, member, owner, call);
                 targets.putIfAbsent(target.absence().key(), target);
             }
         }
@@ -293,13 +293,14 @@ public final class Outings {
             Place place = places.get(absence.balancer());
             // A target group with another ARN has been replaced, or belongs to another account.
             if (place != null && place.key().equals(absence.place())) {
-                targets.putIfAbsent(absence.key(), new Target(place, absence.with(intent(call)), Origin.LEFT_OUT));
+                targets.putIfAbsent(
+                        absence.key(), new ChangedMember(place, absence.with(intent(call)), Origin.LEFT_OUT));
             }
         }
         return List.copyOf(targets.values());
     }
 
-    private Target target(Place place, Registration given, Optional<Owner> owner, Call call) {
+    private ChangedMember target(Place place, Registration given, Optional<Owner> owner, Call call) {
         Member member = place.member(given.id(), given.port());
         boolean isOut = given.state() == State.DRAINING || given.state() == State.ABSENT;
         // whileOut must not undo a takeOut, such as that of drain-node.
@@ -317,9 +318,9 @@ public final class Outings {
                 recorded.map(Absence::since).orElse(Instant.EPOCH),
                 "");
         if (recorded.isPresent()) {
-            return new Target(place, absence, isOut ? Origin.LEFT_OUT : Origin.RECORDED);
+            return new ChangedMember(place, absence, isOut ? Origin.LEFT_OUT : Origin.RECORDED);
         }
-        return new Target(place, absence, given.state() == State.DRAINING ? Origin.LEAVING : Origin.UNRECORDED);
+        return new ChangedMember(place, absence, given.state() == State.DRAINING ? Origin.LEAVING : Origin.UNRECORDED);
     }
 
     private static Intent intent(Call call) {

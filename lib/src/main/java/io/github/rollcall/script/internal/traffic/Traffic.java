@@ -87,29 +87,29 @@ final class Traffic {
     }
 
     /** Deregisters all members before any wait, so that they drain at the same time. */
-    List<Target> deregister(List<Target> targets) {
+    List<ChangedMember> deregister(List<ChangedMember> targets) {
         return forEach(targets, one -> one + " was not deregistered", one -> {
             one.place().balancer().deregister(List.of(one.member()));
             one.log().info("deregistered", "member", one.member());
         });
     }
 
-    List<Target> register(List<Target> targets) {
+    List<ChangedMember> register(List<ChangedMember> targets) {
         return forEach(targets, one -> one + " was not registered", one -> {
             one.place().balancer().register(List.of(one.member()));
             one.log().info("registered", "member", one.member());
         });
     }
 
-    List<Target> awaitDrained(List<Target> targets) {
-        Map<Target, TrafficState> reached =
+    List<ChangedMember> awaitDrained(List<ChangedMember> targets) {
+        Map<ChangedMember, TrafficState> reached =
                 await(targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
         reached.keySet().forEach(one -> one.log().info("drained", "member", one.member()));
         return List.copyOf(reached.keySet());
     }
 
     /** Records a failure for each member that has been registered again since its drain. */
-    void confirmStillOut(List<Target> targets) {
+    void confirmStillOut(List<ChangedMember> targets) {
         Duration limit = Collections.max(List.of(timeout, TrafficRule.VISIBLE_WITHIN.multipliedBy(2)));
         await(targets, Cause.DEREGISTRATION, "still out", state -> state != TrafficState.UNKNOWN, limit)
                 .forEach((one, state) -> {
@@ -128,11 +128,11 @@ final class Traffic {
      * @param isExiting returns true if the process is exiting, in which case no health check is awaited
      * @return the members that are registered, with false for those whose health was not awaited
      */
-    Map<Target, Boolean> awaitBack(List<Target> targets, BooleanSupplier isExiting) {
+    Map<ChangedMember, Boolean> awaitBack(List<ChangedMember> targets, BooleanSupplier isExiting) {
         long start = clock.time().nanoTime();
-        Map<Boolean, List<Target>> byHealth = targets.stream()
+        Map<Boolean, List<ChangedMember>> byHealth = targets.stream()
                 .collect(Collectors.partitioningBy(one -> one.absence().wasHealthy()));
-        Map<Target, Boolean> back = new LinkedHashMap<>();
+        Map<ChangedMember, Boolean> back = new LinkedHashMap<>();
         await(
                         byHealth.getOrDefault(false, List.of()),
                         Cause.REGISTRATION,
@@ -157,8 +157,8 @@ final class Traffic {
         return back;
     }
 
-    private Map<Target, TrafficState> await(
-            List<Target> targets, Cause cause, String goal, Predicate<TrafficState> isWanted, Duration limit) {
+    private Map<ChangedMember, TrafficState> await(
+            List<ChangedMember> targets, Cause cause, String goal, Predicate<TrafficState> isWanted, Duration limit) {
         List<TrafficWatch> watches = targets.stream()
                 .map(one -> new TrafficWatch(
                         cause == Cause.REGISTRATION ? new Returning(one) : new Leaving(one),
@@ -168,9 +168,9 @@ final class Traffic {
                         clock.time()::nanoTime))
                 .toList();
         List<WaitResult> results = clock.polls().until(isWanted, watches, limit);
-        Map<Target, TrafficState> reached = new LinkedHashMap<>();
+        Map<ChangedMember, TrafficState> reached = new LinkedHashMap<>();
         for (int i = 0; i < targets.size(); i++) {
-            Target one = targets.get(i);
+            ChangedMember one = targets.get(i);
             if (results.get(i) instanceof WaitResult.Reached result) {
                 reached.put(one, result.state());
             } else if (results.get(i) instanceof WaitResult.TimedOut late) {
@@ -210,10 +210,10 @@ final class Traffic {
 
     /** Reads a member after its deregistration. */
     private final class Leaving implements HealthSource {
-        private final Target target;
+        private final ChangedMember target;
         private final long start = clock.time().nanoTime();
 
-        Leaving(Target target) {
+        Leaving(ChangedMember target) {
             this.target = target;
         }
 
@@ -233,9 +233,9 @@ final class Traffic {
 
     /** Reads a member after its registration. AWS ignores the registration of a draining address, so it is repeated. */
     private final class Returning implements HealthSource {
-        private final Target target;
+        private final ChangedMember target;
 
-        Returning(Target target) {
+        Returning(ChangedMember target) {
             this.target = target;
         }
 

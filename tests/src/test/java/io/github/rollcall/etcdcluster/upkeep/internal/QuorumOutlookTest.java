@@ -3,7 +3,7 @@ package io.github.rollcall.etcdcluster.upkeep.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
-import io.github.rollcall.etcdcluster.upkeep.internal.MemberHealth.State;
+import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
 import io.github.rollcall.process.Status.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,13 +30,13 @@ class QuorumOutlookTest {
         "LEADER:a, 0, Concentrated, 1"
     })
     void toleranceAndSpread(String cluster, Integer tolerated, String spread, int risks) {
-        List<MemberHealth> members = new ArrayList<>();
+        List<MemberCondition> members = new ArrayList<>();
         Map<String, String> zones = new HashMap<>();
         for (String member : cluster.split(" ", -1)) {
             String[] parts = member.split(":", -1);
             State state = State.valueOf(parts[0]);
             String name = "m" + members.size();
-            members.add(new MemberHealth(
+            members.add(new MemberCondition(
                     new EtcdMember(members.size(), name, List.of("peer"), List.of(), state == State.LEARNER),
                     state,
                     ""));

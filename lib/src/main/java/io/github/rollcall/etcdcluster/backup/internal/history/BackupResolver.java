@@ -158,7 +158,7 @@ public final class BackupResolver {
     private Backup newestData(History history) {
         Optional<Backup> newest = history.newest();
         if (newest.isPresent()) {
-            if (EarlierReleases.isFromTheFuture(history, now)) {
+            if (LegacyBackups.isFromTheFuture(history, now)) {
                 throw refusal("the newest backup, " + newest.get().describe()
                         + ", is dated in the future; check the clocks" + CHOOSE);
             }

@@ -82,14 +82,14 @@ public record History(
     boolean outlived(History other) {
         return (isNumbered() && other.isNumbered())
                 ? provenance.newestSeen() >= other.number()
-                : EarlierReleases.outlived(this, other);
+                : LegacyBackups.outlived(this, other);
     }
 
     /** Returns true if the other history started after the last backup of this one. */
     boolean endedBefore(History other) {
         return (isNumbered() && other.isNumbered())
                 ? number() < other.number() && !outlived(other)
-                : !equals(other) && EarlierReleases.endedBefore(this, other);
+                : !equals(other) && LegacyBackups.endedBefore(this, other);
     }
 
     boolean isSameHistoryAs(History other) {

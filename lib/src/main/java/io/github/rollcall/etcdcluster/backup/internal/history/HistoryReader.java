@@ -174,7 +174,7 @@ public final class HistoryReader {
             return true;
         }
         return !provenance(later).isNumbered()
-                && EarlierReleases.isOutOfOrder(
+                && LegacyBackups.isOutOfOrder(
                         earlier,
                         description(earlier).storedAt(),
                         later,

@@ -22,7 +22,7 @@ final class Lineage {
         Map<String, History> byBackup = new HashMap<>();
         all.forEach(history -> history.all().forEach(backup -> byBackup.put(backup.name(), history)));
         for (History history : all) {
-            groups.put(history, EarlierReleases.groupOf(history, all));
+            groups.put(history, LegacyBackups.groupOf(history, all));
             Optional.ofNullable(byBackup.get(history.provenance().parentName()))
                     .ifPresent(parent -> parents.put(history, parent));
         }

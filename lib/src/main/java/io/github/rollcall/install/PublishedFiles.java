@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Writes the files of one publication into a folder. Each file is replaced atomically. */
 @NullMarked
-final class Publication {
+final class PublishedFiles {
     /** In a cloud-init file, this line stands for the text of a script. */
     private static final Pattern PASTE = Pattern.compile("(?m)^( +)@(scripts/\\w+\\.java)@\\n");
 
@@ -51,7 +51,7 @@ final class Publication {
     private final String version;
     private final Catalog catalog;
 
-    Publication(Path checkout, Path repository, Path folder, String url) throws IOException {
+    PublishedFiles(Path checkout, Path repository, Path folder, String url) throws IOException {
         this.checkout = checkout;
         this.repository = repository;
         this.folder = folder;

@@ -2,22 +2,22 @@ package io.github.rollcall.etcdcluster.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.etcdcluster.upkeep.Departure.Attempt;
-import io.github.rollcall.etcdcluster.upkeep.Departure.Saved;
+import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Attempt;
+import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Saved;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests when an instance that is being terminated is released. */
-class DepartureTest implements Departure.Actions {
+class TerminationPlanTest implements TerminationPlan.Actions {
     private Instant now = Instant.EPOCH;
     private Optional<Instant> deadline = Optional.empty();
     private Attempt attempt = Attempt.LAST_MEMBER;
     private Saved saved = Saved.DONE;
     private boolean isScaledToZero;
     private int backups;
-    private final Departure departure = new Departure(this, Duration.ofHours(1), () -> now);
+    private final TerminationPlan departure = new TerminationPlan(this, Duration.ofHours(1), () -> now);
 
     @Test
     void aMemberThatLeavesGoesWithoutABackup() {

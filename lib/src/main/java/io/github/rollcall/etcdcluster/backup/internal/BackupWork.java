@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * @param shutdown ends the wait immediately
  */
 @NullMarked
-public record Attempts(Duration patience, Shutdown shutdown) {
+public record BackupWork(Duration patience, Shutdown shutdown) {
     /** Runs the work, and repeats it after a temporary failure. */
     public <T> T retried(Supplier<T> work) {
         return once(() -> Retry.withBackoff(Duration.ofSeconds(1), Duration.ofSeconds(10))

@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the access to every prefix that the daemon uses. Other programs watch these prefixes, so no probe causes an event. */
 @NullMarked
-public final class KeyChecks {
-    private KeyChecks() {}
+public final class PrefixChecks {
+    private PrefixChecks() {}
 
     /** Adds the rows for reading and writing below a prefix. The read is of one key, because a prefix can hold a whole fleet's keys. */
     public static void access(Checklist list, Fact<EtcdConnection> etcd, String prefix) {

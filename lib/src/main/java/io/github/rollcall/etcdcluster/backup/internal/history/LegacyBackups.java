@@ -11,14 +11,14 @@ import org.jspecify.annotations.NullMarked;
  * region. No other class compares the clocks of different hosts to choose a backup. Pure.
  */
 @NullMarked
-final class EarlierReleases {
+final class LegacyBackups {
     /** Members without a quorum take their final backups within this time of each other. Most uploads take less than this, too. */
     private static final Duration SIMULTANEOUS = Duration.ofMinutes(5);
 
     /** The order of uploads corrects the times in the names up to this difference. */
     private static final Duration LARGEST_SKEW = Duration.ofHours(1);
 
-    private EarlierReleases() {}
+    private LegacyBackups() {}
 
     /**
      * Returns the group of a history. The clusters that an earlier release ran one after the other belong to one group, so they get

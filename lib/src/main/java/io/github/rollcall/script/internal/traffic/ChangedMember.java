@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param absence the record that is stored while the member is out
  */
 @NullMarked
-record Target(Place place, Absence absence, Origin origin) {
+record ChangedMember(Place place, Absence absence, Origin origin) {
     /** Where the member was when the call began. */
     enum Origin {
         /** No script had taken it out. */
@@ -35,8 +35,8 @@ record Target(Place place, Absence absence, Origin origin) {
         return origin != Origin.LEAVING;
     }
 
-    Target with(Absence changed) {
-        return new Target(place, changed, origin);
+    ChangedMember with(Absence changed) {
+        return new ChangedMember(place, changed, origin);
     }
 
     @Override

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that the election can read the fleet, and that this node belongs to it. */
 @NullMarked
-public final class MemberChecks {
-    private MemberChecks() {}
+public final class FleetChecks {
+    private FleetChecks() {}
 
     /**
      * Adds the rows.

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  * @param reason why the member is not serving, or an empty string
  */
 @NullMarked
-public record MemberHealth(EtcdMember member, State state, String reason) {
+public record MemberCondition(EtcdMember member, State state, String reason) {
     /** The states of a member. */
     public enum State {
         LEADER("leader", Level.OK),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * the operating system releases it when a script is killed. Not thread-safe.
  */
 @NullMarked
-final class Claims implements AutoCloseable {
+final class MemberLocks implements AutoCloseable {
     /** The channels stay open, because closing one would release all locks that this process has on the file. */
     private static final Map<Path, FileChannel> CHANNELS = new HashMap<>();
 
@@ -29,13 +29,13 @@ final class Claims implements AutoCloseable {
     private final Path folder;
     private final List<FileLock> held = new ArrayList<>();
 
-    Claims(Path folder) {
+    MemberLocks(Path folder) {
         this.folder = folder;
     }
 
     /** Returns true if a running script has claimed this key. */
     static boolean isTaken(Path folder, String key) {
-        try (Claims probe = new Claims(folder)) {
+        try (MemberLocks probe = new MemberLocks(folder)) {
             return !probe.take(key);
         }
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the keys in etcd equal to the latest publications. This class is thread-safe, and it never waits for etcd under its lock. */
 @NullMarked
-public final class Publisher {
+public final class KeyWriter {
     static final String SUPERSEDED = "deleted in a switch; restart the container to announce it again";
 
     private final EtcdConnection etcd;
@@ -43,7 +43,7 @@ public final class Publisher {
     private boolean isClosed;
 
     /** Calls {@code changed} whenever etcd has confirmed a change or keys were deleted, without holding the lock. */
-    public Publisher(EtcdConnection etcd, KeySettings options, Runnable changed) {
+    public KeyWriter(EtcdConnection etcd, KeySettings options, Runnable changed) {
         this.etcd = etcd;
         this.options = options;
         this.changed = changed;

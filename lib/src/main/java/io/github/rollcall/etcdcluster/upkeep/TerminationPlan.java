@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * that cannot leave is backed up, waits for replacements, and is backed up again at the end. One thread calls {@link #step}.
  */
 @NullMarked
-final class Departure {
+final class TerminationPlan {
     /** The final backup starts this long before a Spot interruption. */
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(45);
 
@@ -64,7 +64,7 @@ final class Departure {
     private boolean isAnnounced;
     private int failedChecks;
 
-    Departure(Actions actions, Duration timeout, InstantSource clock) {
+    TerminationPlan(Actions actions, Duration timeout, InstantSource clock) {
         this.actions = actions;
         this.timeout = timeout;
         this.clock = clock;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
  * the page, and at most once per resync interval. It is thread-safe.
  */
 @NullMarked
-public final class HealthCache {
+public final class HealthOnDemand {
     private static final int CONCURRENCY = 4;
 
     private record Entry(Instant requestedAt, Observation.Members members, Map<Member, MemberHealth> health) {}
@@ -37,7 +37,7 @@ public final class HealthCache {
     private final ReconcileQueue<LoadBalancerId> loads;
     private final ConcurrentMap<LoadBalancerId, Entry> entries = new ConcurrentHashMap<>();
 
-    public HealthCache(
+    public HealthOnDemand(
             Function<LoadBalancerId, LoadBalancerApi> apis,
             Duration maxAge,
             ReconcileQueue.Scheduler scheduler,

@@ -22,11 +22,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Checks the load balancers and hosted zones that a lifecycle hook makes etcd-presence observe. It only reads. */
 @NullMarked
-public final class BalancerChecks {
+public final class ObservedBalancerChecks {
     /** Route 53 authorizes the request and then reports that this change does not exist. */
     private static final String NO_CHANGE = "C00000000000000000000";
 
-    private BalancerChecks() {}
+    private ObservedBalancerChecks() {}
 
     /**
      * Adds the rows for each load balancer that a container names.
