@@ -53,7 +53,8 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
  * replaces a key from a boto file that AWS does not know.
  */
 @NullMarked
-public final class AwsClients {
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on a method, but Error Prone does not know that.
+public final class AwsClients extends ClientDetails {
     /**
      * The settings that override the environment.
      *
@@ -70,7 +71,6 @@ public final class AwsClients {
 
     static {
         HostNetwork.preferReachableAddresses();
-        ClientDetails.setAccessor(clients -> clients.new Details());
     }
 
     private final Settings settings;
@@ -281,35 +281,39 @@ public final class AwsClients {
         return known;
     }
 
-    private final class Details extends ClientDetails {
-        @Override
-        public String regionOrigin() {
-            return configuredRegion().map(Configured::source).orElse("the metadata service");
-        }
+    /** @hidden */
+    @Override
+    protected String regionOrigin() {
+        return configuredRegion().map(Configured::source).orElse("the metadata service");
+    }
 
-        @Override
-        public AwsCredentials credentials(String region) {
-            return obtainCredentials(AwsErrors.configuring(AwsClients.this::factory), () -> region);
-        }
+    /** @hidden */
+    @Override
+    protected AwsCredentials credentials(String region) {
+        return obtainCredentials(AwsErrors.configuring(this::factory), () -> region);
+    }
 
-        @Override
-        public String credentialsOrigin() {
-            return credentials.origin();
-        }
+    /** @hidden */
+    @Override
+    protected String credentialsOrigin() {
+        return credentials.origin();
+    }
 
-        @Override
-        public URI ec2Endpoint(String region) {
-            return AwsErrors.configuring(() -> factory().ec2Endpoint(region));
-        }
+    /** @hidden */
+    @Override
+    protected URI ec2Endpoint(String region) {
+        return AwsErrors.configuring(() -> factory().ec2Endpoint(region));
+    }
 
-        @Override
-        public ProxyVariables proxies() {
-            return environment.proxies();
-        }
+    /** @hidden */
+    @Override
+    protected ProxyVariables proxies() {
+        return environment.proxies();
+    }
 
-        @Override
-        public Duration timeout() {
-            return settings.attemptTimeout();
-        }
+    /** @hidden */
+    @Override
+    protected Duration timeout() {
+        return settings.attemptTimeout();
     }
 }

@@ -35,13 +35,14 @@ public final class AwsChecks {
 
     private static Fact<AwsClients> accountOf(
             Checklist list, AwsClients aws, Fact<Optional<InstanceIdentity>> instance) {
+        ClientDetails details = aws;
         record Regions(String used, Optional<String> ofInstance) {}
         Fact<Regions> regions = list.find(
                 "AWS region",
                 instance,
                 known -> new Regions(
                         aws.region(), known.map(InstanceIdentity::region).filter(name -> !name.isBlank())),
-                found -> region(found.used(), ClientDetails.of(aws).regionOrigin(), found.ofInstance()));
+                found -> region(found.used(), details.regionOrigin(), found.ofInstance()));
         return account(list, aws, regions.map(Regions::used));
     }
 
@@ -56,7 +57,7 @@ public final class AwsChecks {
 
     /** Adds the same rows without the region, for a tool that takes its regions from elsewhere, such as keys or ARNs. */
     public static Fact<AwsClients> account(Checklist list, AwsClients aws, Fact<String> region) {
-        ClientDetails details = ClientDetails.of(aws);
+        ClientDetails details = aws;
         // The call to STS comes first, because it can make the clients replace a revoked key from a boto file.
         Fact<Caller> caller = list.find(
                 "AWS credentials",

@@ -1,6 +1,5 @@
 package io.github.rollcall.aws.internal;
 
-import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.tool.internal.HttpCall;
 import io.github.rollcall.tool.internal.HttpReply;
 import java.io.IOException;
@@ -29,9 +28,8 @@ public final class Ec2Query {
      *
      * @param parameters the URL-encoded parameters, such as {@code DryRun=true}
      */
-    public static HttpReply send(AwsClients aws, String region, String operation, String parameters)
+    public static HttpReply send(ClientDetails details, String region, String operation, String parameters)
             throws IOException {
-        ClientDetails details = ClientDetails.of(aws);
         URI endpoint = details.ec2Endpoint(region);
         byte[] body = ("Action=" + operation + "&Version=2016-11-15&" + parameters).getBytes(StandardCharsets.UTF_8);
         SdkHttpRequest request = SdkHttpRequest.builder()
