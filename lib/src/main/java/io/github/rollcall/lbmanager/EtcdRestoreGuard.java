@@ -21,6 +21,14 @@ import java.util.function.Supplier;
  * etcd a restored one has an earlier state, too. Thread-safe.
  */
 final class EtcdRestoreGuard {
+    /** The record in etcd of the cluster that removals are made for. */
+    interface ClusterRecord {
+        /** Returns the recorded value, or an empty string if there is none. */
+        String cluster();
+
+        void setCluster(String id);
+    }
+
     /** Before a cluster's id in etcd: its reset is not accepted yet. */
     private static final String RESET_OF = "reset of ";
 
@@ -29,7 +37,7 @@ final class EtcdRestoreGuard {
             "the etcd cluster was replaced or restored from a backup (--accept-reset): its cluster id was ";
 
     private final Log log = Log.of("lbmanager");
-    private final ManagerStateStore store;
+    private final ClusterRecord store;
     private final Supplier<EtcdState> etcd;
     private final Path folder;
     private final boolean accepted;
@@ -38,7 +46,7 @@ final class EtcdRestoreGuard {
     private volatile boolean isCompared;
 
     /** @param etcd as of its last answer @param folder where to note that, or null */
-    EtcdRestoreGuard(ManagerStateStore store, Supplier<EtcdState> etcd, Path folder, boolean accepted) {
+    EtcdRestoreGuard(ClusterRecord store, Supplier<EtcdState> etcd, Path folder, boolean accepted) {
         this.store = store;
         this.etcd = etcd;
         this.folder = folder;

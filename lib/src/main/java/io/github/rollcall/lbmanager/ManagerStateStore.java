@@ -42,7 +42,7 @@ import java.util.function.UnaryOperator;
  * <p>It is not below the configuration's path, so that deleting that does not make it forget what is to be emptied.
  * Every method blocks, and throws as {@link EtcdConnection}. Thread-safe.
  */
-final class ManagerStateStore implements ManagerRecords {
+final class ManagerStateStore implements ManagerRecords, EtcdRestoreGuard.ClusterRecord {
     private static final Gson GSON = new Gson();
     private static final Duration REMOVAL_RECORD_TTL = Duration.ofMinutes(15);
 
@@ -125,12 +125,13 @@ final class ManagerStateStore implements ManagerRecords {
         write(etcd.transaction().delete(kind.key(configPath, name.toString())));
     }
 
-    /** The cluster id that removals are made for, or empty. */
-    String cluster() {
+    @Override
+    public String cluster() {
         return etcd.get(key(configPath, "cluster")).map(EtcdEntry::value).orElse("");
     }
 
-    void setCluster(String id) {
+    @Override
+    public void setCluster(String id) {
         write(etcd.transaction().put(key(configPath, "cluster"), id));
     }
 

@@ -2,30 +2,34 @@ package io.github.rollcall.lbmanager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdState;
-import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When removals are suspended and resumed; what etcd says of itself is a test's, what is remembered is in a real one. */
+/** Tests when removals are suspended and resumed. */
 class EtcdRestoreGuardTest {
-    private static EtcdServer server;
-    private static EtcdConnection etcd;
-    private static final AtomicInteger TESTS = new AtomicInteger();
+    private static final long REVISION = 5;
 
-    private final ManagerStateStore store =
-            new ManagerStateStore(etcd, "/path" + TESTS.incrementAndGet(), UnaryOperator.identity());
+    private final EtcdRestoreGuard.ClusterRecord store = new EtcdRestoreGuard.ClusterRecord() {
+        private String recorded = "";
+
+        @Override
+        public String cluster() {
+            return recorded;
+        }
+
+        @Override
+        public void setCluster(String id) {
+            recorded = id;
+        }
+    };
+
     private String cluster = "1";
     /** How old etcd's last answer is. */
     private Duration silence = Duration.ZERO;
@@ -35,18 +39,6 @@ class EtcdRestoreGuardTest {
     @TempDir
     private Path folder;
 
-    @BeforeAll
-    static void startEtcd() {
-        server = EtcdServer.start();
-        etcd = server.connect();
-    }
-
-    @AfterAll
-    static void stopEtcd() {
-        etcd.close();
-        server.close();
-    }
-
     /** One run of lbmanager. */
     private EtcdRestoreGuard guard(boolean accepted) {
         return new EtcdRestoreGuard(
@@ -55,7 +47,7 @@ class EtcdRestoreGuardTest {
 
     private EtcdRestoreGuard started() {
         EtcdRestoreGuard guard = guard(false);
-        revision = server.revision();
+        revision = REVISION;
         guard.compareNotedRevision();
         guard.verifyClusterIdentity();
         return guard;
@@ -67,7 +59,7 @@ class EtcdRestoreGuardTest {
 
     @Test
     void aRevisionThatGrewByMoreThanWritesCanExplainIsAReason() throws IOException {
-        noted("1 " + (server.revision() - 1_000_000_000));
+        noted("1 " + (REVISION - 1_000_000_000));
         assertThat(started().reason()).startsWith("the etcd cluster was replaced or restored from a backup");
     }
 
@@ -110,7 +102,7 @@ class EtcdRestoreGuardTest {
     @Test
     void aResetThatIsSeenWhileItRunsLastsUntilItIsAccepted() {
         EtcdRestoreGuard running = started();
-        revision = server.revision();
+        revision = REVISION;
         running.restored("etcd's revision went back from 9 to 3");
         running.verifyClusterIdentity();
 
@@ -152,7 +144,7 @@ class EtcdRestoreGuardTest {
     @Test
     void aNoteIsAsOldAsTheAnswerThatItIsOf() {
         EtcdRestoreGuard running = started();
-        revision = server.revision() - 10_000_000;
+        revision = REVISION - 10_000_000;
         silence = Duration.ofHours(1);
         running.noteRevision();
         silence = Duration.ZERO;

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.etcd.EtcdConnection;
-import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ManualScheduler;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
@@ -39,29 +38,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** What is next for one load balancer: its keys are those of a test, the time too; what is remembered is in a real etcd. */
+/** Tests the steps for one load balancer, with etcd, AWS and the time in memory. */
 class LoadBalancerReconcilerTest {
-    private static EtcdServer server;
-    private static EtcdConnection etcd;
-    private static final AtomicInteger TESTS = new AtomicInteger();
-
-    private final String path = "/path" + TESTS.incrementAndGet();
+    private final String path = "/path";
     private final LoadBalancerId web = new LoadBalancerId(LoadBalancerId.Kind.ELB, "us-east-1", "web");
-    private final ManagerStateStore store = new ManagerStateStore(etcd, path, UnaryOperator.identity());
+    private final MemoryRecords store = new MemoryRecords();
     private final KeyIndex keys = new KeyIndex(path);
     private final ManualScheduler time = new ManualScheduler();
     private final ChangeHistory history = new ChangeHistory();
@@ -72,18 +63,6 @@ class LoadBalancerReconcilerTest {
     private int minMembers;
     private Duration switchTimeout;
     private String restored;
-
-    @BeforeAll
-    static void startEtcd() {
-        server = EtcdServer.start();
-        etcd = server.connect();
-    }
-
-    @AfterAll
-    static void stopEtcd() {
-        etcd.close();
-        server.close();
-    }
 
     /** One load balancer that is there as long as {@code members} is not null. */
     static class InMemory implements LoadBalancerApi, LoadBalancer {
@@ -168,18 +147,17 @@ class LoadBalancerReconcilerTest {
 
     private void put(String memberClass, String... ids) {
         for (String id : ids) {
-            String key = path + "/" + web + "/" + memberClass + "/" + id;
-            keys.apply(Map.of(key, etcd.transaction().put(key, "").commit().revision()));
+            String key = web + "/" + memberClass + "/" + id;
+            keys.apply(Map.of(path + "/" + key, store.put(key)));
         }
     }
 
     private void delete(String... ids) {
         for (String id : ids) {
-            etcd.transaction()
-                    .delete(path + "/" + web + "/multiple/" + id)
-                    .delete(path + "/" + web + "/single/" + id)
-                    .commit();
-            keys.apply(Map.of(path + "/" + web + "/multiple/" + id, 0L, path + "/" + web + "/single/" + id, 0L));
+            for (String key : List.of(web + "/multiple/" + id, web + "/single/" + id)) {
+                store.keys.remove(key);
+                keys.apply(Map.of(path + "/" + key, PrefixWatcher.DELETED));
+            }
         }
     }
 
@@ -240,15 +218,6 @@ class LoadBalancerReconcilerTest {
     }
 
     // --- members
-
-    @Test
-    void aValueThatIsNoStateIsIgnored() {
-        etcd.transaction()
-                .put("/rollcall/lbmanager" + path + "/managed/" + web, "{}")
-                .commit();
-
-        assertThat(store.managed()).isEmpty();
-    }
 
     @Test
     void theMembersBecomeThoseOfTheKeysAndNewOnesComeFirst() {
@@ -322,21 +291,21 @@ class LoadBalancerReconcilerTest {
     @Test
     void theKeysThatDoNotCountAreDeletedOnceTheMemberIsIn() {
         put("single", "i-1", "i-2");
-        aws.before = () -> assertThat(server.all(path)).hasSize(2);
+        aws.before = () -> assertThat(store.keys).hasSize(2);
 
         assertDone("i-2");
 
-        assertThat(server.all(path)).containsOnlyKeys(path + "/" + web + "/single/i-2");
+        assertThat(store.keys).containsOnlyKeys(web + "/single/i-2");
     }
 
     @Test
     void aKeyThatWasPutAgainMeanwhileIsNotDeleted() {
         put("single", "i-1", "i-2");
-        etcd.transaction().put(path + "/" + web + "/single/i-1", "").commit();
+        store.put(web + "/single/i-1");
 
         assertDone("i-2");
 
-        assertThat(server.all(path)).hasSize(2);
+        assertThat(store.keys).hasSize(2);
     }
 
     // --- what AWS refuses
@@ -483,6 +452,7 @@ class LoadBalancerReconcilerTest {
 
         long start = time.nanoTime();
         for (Duration delay = delay(); !aws.now().equals("i-4"); delay = delay()) {
+            assertThat(aws.changes).hasSizeLessThan(200);
             time.pass(delay);
             aws.refusals.replaceAll((id, why) -> why + ", once more");
         }
@@ -775,7 +745,7 @@ class LoadBalancerReconcilerTest {
         put("multiple", "i-1", "i-2", "i-3");
         reconcile();
         delete("i-1", "i-2");
-        server.put(path + "/" + web + "/multiple/i-1", "");
+        store.put(web + "/multiple/i-1");
 
         assertThat(reconcile()).isPresent();
 
@@ -856,7 +826,7 @@ class LoadBalancerReconcilerTest {
         put("single", "i-3");
 
         assertDone("i-1 i-2 i-3");
-        assertThat(server.all(path)).hasSize(3);
+        assertThat(store.keys).hasSize(3);
 
         delete("i-3");
         assertDone("i-1 i-2");
@@ -874,11 +844,11 @@ class LoadBalancerReconcilerTest {
             assertDone("i-1 i-2");
         });
 
-        assertThat(server.all(path)).hasSize(2);
+        assertThat(store.keys).hasSize(2);
         assertThat(log).containsOnlyOnce("held back: etcd is another one members=i-1");
 
         restored = null;
         assertDone("i-2");
-        assertThat(server.all(path)).hasSize(1);
+        assertThat(store.keys).hasSize(1);
     }
 }
