@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.containers.internal.publish.Listing;
 import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.membership.MemberKey;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,5 +40,58 @@ class ListingTest {
         Listing listing = Listing.of(List.of(proxy, application), List.of(), true, (container, key) -> false);
 
         assertThat(listing.serving().isPresent()).isEqualTo(isComplete);
+    }
+
+    private static Publication announcing(String id, int port) {
+        return new SampleContainer(id)
+                .compose("shop", id)
+                .port(80, "0.0.0.0", port)
+                .label("rollcall.announce", TARGET)
+                .with("--announce");
+    }
+
+    private static MemberKey member(int port) {
+        return MemberKey.parse(TARGET + "/i-1:" + port);
+    }
+
+    @Test
+    void aWithheldContainerIsStillAwaitedByTheDrain() {
+        Listing listing = Listing.of(
+                List.of(announcing("a", 1).withheld("unhealthy")), List.of(), true, (container, key) -> false);
+
+        assertThat(listing).isEqualTo(new Listing(Set.of(member(1)), Optional.empty(), false));
+    }
+
+    @Test
+    void theLaunchDoesNotWaitForASupersededMember() {
+        Publication old = announcing("a", 1);
+
+        Listing listing = Listing.of(
+                List.of(old, announcing("b", 2)), List.of(), true, (container, key) -> container.equals(old));
+
+        assertThat(listing).isEqualTo(new Listing(Set.of(member(1), member(2)), Optional.of(Set.of(member(2))), true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop-a-1, false, true", "shop-b-1, false, false", "shop-a-1, true, false"})
+    void theLaunchNeedsEveryNamedContainerAndAnExpectedMember(String named, boolean isAnnouncing, boolean isComplete) {
+        Publication plain =
+                new SampleContainer("a").compose("shop", "a").port(80, "", 1).with();
+
+        Listing listing = Listing.of(List.of(plain), List.of(named), isAnnouncing, (container, key) -> false);
+
+        assertThat(listing.serving().isPresent()).isEqualTo(isComplete);
+    }
+
+    @Test
+    void aRestartingContainerWithOnlyADnsLabelDelaysNothing() {
+        Publication database = new SampleContainer("b")
+                .state("restarting")
+                .label("rollcall.service", "db")
+                .with("--announce");
+
+        Listing listing = Listing.of(List.of(announcing("a", 1), database), List.of(), true, (container, key) -> false);
+
+        assertThat(listing.serving()).contains(Set.of(member(1)));
     }
 }

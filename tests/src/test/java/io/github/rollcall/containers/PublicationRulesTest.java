@@ -15,6 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -284,5 +287,163 @@ class PublicationRulesTest {
 
         assertThat(claims.ownKeys(blue)).isEmpty();
         assertThat(claims.ownKeys(green)).hasSize(1);
+    }
+
+    @Test
+    void aKeyWithoutAPortIsSharedAndAnyOtherIsTheContainersOwn() {
+        String classic = "elb/us-east-1/web/multiple";
+        Publication web = web().label("rollcall.announce", API + "," + classic).with("--announce");
+        Claims claims = new Claims();
+
+        claims.update(List.of(web));
+
+        assertThat(claims.ownKeys(web)).containsOnlyKeys("/lbManager/" + API + "/i-1:32768");
+        assertThat(claims.sharedKeys(List.of(web))).containsOnlyKeys("/lbManager/" + classic + "/i-1");
+        assertThat(web.announcements())
+                .allSatisfy(one -> assertThat(claims.announcementOf(one.key())).contains(one));
+    }
+
+    private static Publication single(String id, int port) {
+        return new SampleContainer(id)
+                .port(80, "", port)
+                .label("rollcall.announce", SINGLE)
+                .startedAt(port)
+                .with("--announce");
+    }
+
+    @Test
+    void aContainerSupersedesNoRivalBeforeItIsHealthy() {
+        Publication blue = single("a", 1);
+        Claims claims = new Claims();
+
+        claims.update(List.of(blue, single("b", 2).withheld("starting")));
+
+        assertThat(claims.ownKeys(blue)).hasSize(1);
+    }
+
+    @Test
+    void aServingRivalKeepsItsKeyUntilLbmanagerDeletesIt() {
+        Publication blue = single("a", 1);
+        Claims claims = new Claims();
+        claims.update(List.of(blue));
+
+        claims.update(List.of(blue, single("b", 2)));
+
+        assertThat(claims.ownKeys(blue)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 32, 0", "17, 16, 1"})
+    void theLimitOfTargetsAppliesToAllLabelsTogether(int second, int announced, int problems) {
+        IntFunction<String> target = i -> ",alb/us-east-1/api" + i + "/multiple";
+        Publication publication = web().label(
+                        "rollcall.80.announce",
+                        IntStream.range(0, 16).mapToObj(target).collect(Collectors.joining()))
+                .label(
+                        "rollcall.announce",
+                        IntStream.range(16, 16 + second).mapToObj(target).collect(Collectors.joining()))
+                .with("--announce");
+
+        assertThat(publication.announcements()).hasSize(announced);
+        assertThat(publication.problems()).hasSize(problems);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"multiple, multiple, 2", "single, multiple, 1", "multiple, single, 1"})
+    void twoPortsShareALoadBalancerOnlyInClassMultiple(String first, String second, int announced) {
+        Publication publication = web().port(81, "", 32769)
+                .label("rollcall.80.announce", "alb/us-east-1/api/" + first)
+                .label("rollcall.81.announce", "alb/us-east-1/api/" + second)
+                .with("--announce");
+
+        assertThat(publication.announcements()).hasSize(announced);
+    }
+
+    @Test
+    void aClassicLoadBalancerNeedsItsPortOnThePrimaryAddress() {
+        Publication publication = new SampleContainer("a")
+                .port(80, "10.0.1.99", 80)
+                .label("rollcall.80.announce", "elb/us-east-1/web/multiple")
+                .with("--announce");
+
+        assertThat(publication.announcements()).isEmpty();
+        assertThat(publication.problems()).singleElement().asString().contains("10.0.1.99");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.1.7, 1", "10.0.1.99, 0"})
+    void aDomainNameNeedsNoPortIfAllPortsHaveOneAddress(String second, int announced) {
+        Publication publication = web().port(443, second, 443)
+                .label("rollcall.announce", "route53/us-east-1/Z1/a.example.com/multiple")
+                .with("--announce");
+
+        assertThat(publication.announcements()).hasSize(announced);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rollcall.announce, single, true", "rollcall.announce, multiple, false", "other, single, false"})
+    void onlyARivalInClassSingleIsInspectedForItsStartTime(String label, String memberClass, boolean isInspected) {
+        Publication publication =
+                web().label(label, "alb/us-east-1/api/" + memberClass).with("--announce");
+
+        assertThat(discovery("--announce").needsDetails(publication.container().listed()))
+                .isEqualTo(isInspected);
+    }
+
+    @Test
+    void aContainerOnTheHostsNetworkIsReachedAtItsOwnPort() {
+        SampleContainer onHost = new SampleContainer("a")
+                .port(8080, "", 0)
+                .networkMode("host")
+                .network("host", "", "")
+                .label("rollcall.announce", API);
+
+        assertThat(keys(onHost.with("--network", "host", "--announce")))
+                .containsExactly("/lbManager/" + API + "/i-1:8080");
+        assertThat(onHost.uninspected().with("--network", "host").problems())
+                .anyMatch(problem -> problem.contains("details"));
+    }
+
+    @Test
+    void missingDetailsAreAProblemOnlyIfTheyAreNeeded() {
+        assertThat(web().uninspected().with().problems()).isEmpty();
+        assertThat(web().uninspected().with("--dns", "x").problems()).hasSize(1);
+    }
+
+    @Test
+    void aHostWithoutAnAddressGetsNoRecordAndAProblem() {
+        Publication publication = web().on(new Host(Optional.empty(), Optional.empty(), Set.of()), "--dns", "x");
+
+        assertThat(publication.dns().keys()).isEmpty();
+        assertThat(publication.problems()).singleElement().asString().contains("--host-ip");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.1.7, 1", "fd00::7, 0"})
+    void aPortOnlyForIpv6IsAWarningOnAHostWithIpv4(String address, int warnings) {
+        Host host = new Host(Optional.of("i-1"), Optional.of(address), Set.of(address));
+        SampleContainer web = new SampleContainer("a").port(80, "::", 1);
+
+        assertThat(web.on(host, "--dns", "x").warnings()).hasSize(warnings);
+        assertThat(web.label("rollcall.announce", API).on(host, "--announce").warnings())
+                .hasSize(warnings);
+    }
+
+    @Test
+    void aDeniedKeyOfAProjectIsReportedByItsName() {
+        DnsRecords records = discovery("--dns", "example.com").dns().orElseThrow();
+        DnsRecords.Result result =
+                web().compose("shop", "web").with("--dns", "example.com").dns();
+        String key = result.projectNames().keySet().iterator().next();
+
+        assertThat(records.prefix()).isEqualTo("/skydns/com/example/");
+        assertThat(key).startsWith("/skydns/com/example/compose/shop/web/");
+        assertThat(result.projectNamesOf(Set.of(key))).isEqualTo(Map.of("web.shop.compose.example.com", key));
+        assertThat(result.projectNamesOf(Set.of())).isEmpty();
+    }
+
+    @Test
+    void aNameOfTheMaximumLengthIsNotShortened() {
+        assertThat(DnsRecords.label("a".repeat(63))).isEqualTo("a".repeat(63));
     }
 }

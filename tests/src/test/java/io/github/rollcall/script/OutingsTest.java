@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of {@code takeOut}, {@code putBack} and {@code whileOut}, on a simulated clock. */
 class OutingsTest {
@@ -301,5 +303,166 @@ class OutingsTest {
         Files.writeString(region.resolve("damaged.properties"), "port=\\u12");
 
         assertEnds(patch("i-1"), 0, "damaged.properties is ignored");
+    }
+
+    /** Kills the script as soon as AWS has accepted its first request of this kind. */
+    private void killAfter(String operation) {
+        int before = aws.calls(operation).size();
+        aws.afterEachCall(call -> {
+            if (call.operation().equals(operation) && aws.calls(operation).size() == before + 1) {
+                throw new SimulatedScripts.Kill();
+            }
+        });
+    }
+
+    private List<String> leftOut() {
+        return world.open().leftOut("tg/api").stream().map(Registration::id).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberIsRecordedBeforeItIsDeregistered(boolean isTakeOut) {
+        killAfter("DeregisterTargets");
+
+        assertEnds(isTakeOut ? loop(() -> {}) : patch("i-1"), SimulatedScripts.KILLED);
+        world.simulation.sleep(TIMEOUT);
+
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0);
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void theBlockWaitsForAnEarlierRegistrationThatAwsShowsLate() {
+        failToPatch();
+        aws.lag(Duration.ofSeconds(8));
+        killAfter("RegisterTargets");
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), SimulatedScripts.KILLED, "not confirmed to be back");
+
+        assertEnds(patch("i-1"), 0);
+
+        assertThat(seen).containsExactly(State.ABSENT);
+    }
+
+    @Test
+    void anInterruptedDrainIsUndoneAndTheThreadStaysInterrupted() {
+        Thread script = Thread.currentThread();
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets")) {
+                script.interrupt();
+            }
+        });
+
+        Result run = world.run(rc -> {
+            try {
+                rc.whileOut("i-1", TIMEOUT, () -> seen.add(null));
+            } finally {
+                assertThat(script.isInterrupted()).isTrue();
+            }
+        });
+
+        assertEnds(run, 75, "were put back");
+        assertThat(seen).isEmpty();
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aFailedPutBackMakesAFinalTakeOutUnfinished() {
+        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+        assertThat(leftOut()).isEmpty();
+        aws.deny("RegisterTargets");
+
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 77, REMEDY);
+
+        assertThat(leftOut()).containsExactly("i-1");
+    }
+
+    @Test
+    void anInstanceThatIsOutOfAnotherLoadBalancerComesFirst() {
+        aws.targetGroup("green").with("i-1", "i-2");
+        world.run(rc -> rc.takeOut(List.of(Registration.of("tg/green", "i-1")), TIMEOUT));
+        aws.targetGroup("blue").with("i-2");
+        world.run(rc -> rc.whileOut(List.of(Registration.of("tg/blue", "i-2")), TIMEOUT, () -> {
+            throw new SimulatedScripts.Kill();
+        }));
+
+        assertThat(members()).containsExactly("i-2", "i-1");
+    }
+
+    @Test
+    void theRecordOfOneInstanceDoesNotApplyToAnother() {
+        failToPatch();
+
+        assertEnds(world.run(rc -> rc.putBack("i-2", TIMEOUT)), 0, "nothing to put back");
+        assertEnds(world.run(rc -> rc.putBack(rc.registrations("i-2", ""), TIMEOUT)), 0);
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aRecordThatHasEndedDoesNotUndoALaterDeregistration() {
+        failToPatch();
+        api.register(FIRST);
+        world.simulation.sleep(TIMEOUT);
+        assertThat(world.open().registrations("i-1", "")).hasSize(1);
+
+        api.deregister(FIRST);
+        world.simulation.sleep(TIMEOUT);
+
+        assertThat(leftOut()).isEmpty();
+    }
+
+    @Test
+    void aLoopSkipsAMemberThatWasRegisteredByHandSince() {
+        loop(() -> {
+            throw new SimulatedScripts.Kill();
+        });
+        api.register(FIRST);
+        world.simulation.sleep(TIMEOUT);
+
+        assertEnds(world.run(rc -> assertThat(rc.leftOut("tg/api")).isEmpty()), 0);
+    }
+
+    @Test
+    void theRecordOfAFinalTakeOutExpiresAfterThirtyDays() {
+        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+        world.simulation.sleep(Duration.ofDays(31));
+        assertThat(members()).containsExactly("i-2");
+
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
+    }
+
+    @Test
+    void theRecordOfATerminatedInstanceIsDeleted() {
+        failToPatch();
+        world.hosts.put("i-1", new Hosts.Host(true, Map.of()));
+        assertThat(leftOut()).isEmpty();
+
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
+    }
+
+    @Test
+    void anAddressStaysRecordedAlthoughEc2DoesNotListIt() {
+        aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2");
+        world.run(rc -> rc.whileOut(rc.members("tg/pods").subList(0, 1), TIMEOUT, () -> {
+            throw new SimulatedScripts.Kill();
+        }));
+        world.simulation.sleep(Duration.ofDays(1));
+
+        assertThat(world.open().leftOut("tg/pods")).extracting(Registration::id).containsExactly("10.0.0.1");
+    }
+
+    @Test
+    void everyLoadBalancerOfACallMustKeepAHealthyMember() {
+        aws.targetGroup("green").with("i-1", "i-3").failHealthChecks("i-3");
+
+        Result refused = world.run(rc -> rc.whileOut(rc.registrations("i-1", ""), TIMEOUT, () -> seen.add(null)));
+
+        assertEnds(refused, 75, "tg/green", "last healthy member");
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+    }
+
+    @Test
+    void aSuccessfulPatchLogsNoWarning() {
+        assertThat(patch("i-1").err()).doesNotContain("warning", "earlier run");
     }
 }

@@ -1,0 +1,41 @@
+package io.github.rollcall.script.internal.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the verdict for one of two members. */
+class LastMemberRuleTest {
+    private static final Member LEAVING = new Member("i-1", null);
+    private static final Member OTHER = new Member("i-2", null);
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            # leaving       other           recorded as out
+            IN_SERVICE,     IN_SERVICE,     false, COVERED
+            IN_SERVICE,     IN_SERVICE,     true,  NOT_YET
+            IN_SERVICE,     INITIAL,        false, NOT_YET
+            IN_SERVICE,     OUT_OF_SERVICE, false, LAST
+            IN_SERVICE,     DRAINING,       false, LAST
+            IN_SERVICE,     ABSENT,         true,  LAST
+            IN_SERVICE,     UNUSED,         false, ONLY
+            OUT_OF_SERVICE, OUT_OF_SERVICE, false, NOT_SERVING
+            INITIAL,        IN_SERVICE,     true,  NOT_SERVING
+            """)
+    void aMemberMayLeaveIfAnotherOneServes(State leaving, State other, boolean isOtherAway, Verdict expected) {
+        List<MemberHealth> listed =
+                List.of(new MemberHealth(LEAVING, leaving, "", ""), new MemberHealth(OTHER, other, "", ""));
+
+        assertThat(LastMemberRule.judge(listed, Set.of(LEAVING), isOtherAway ? Set.of(OTHER) : Set.of()))
+                .isEqualTo(expected);
+    }
+}
