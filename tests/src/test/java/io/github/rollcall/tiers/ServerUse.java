@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -45,7 +46,8 @@ final class ServerUse {
     /** The supertypes of a class, and the calls of each of its methods. */
     private record Code(List<String> supertypes, Map<String, Set<Call>> calls) {}
 
-    private final Map<String, Code> classes = new HashMap<>();
+    /** The cache is shared, because PIT creates a filter for each execution of a test. */
+    private static final Map<String, Code> CLASSES = new ConcurrentHashMap<>();
 
     /** Returns true if the test, or the set-up of its class, can reach code that starts a server or a process. */
     boolean mayStart(Class<?> testClass, Method test) {
@@ -93,7 +95,7 @@ final class ServerUse {
     }
 
     private Set<Call> callsOf(Call call) {
-        Code code = classes.computeIfAbsent(call.owner(), ServerUse::read);
+        Code code = CLASSES.computeIfAbsent(call.owner(), ServerUse::read);
         Set<Call> calls = new HashSet<>(code.calls().getOrDefault(call.method(), Set.of()));
         calls.add(new Call(call.owner(), INITIALIZER));
         code.supertypes().forEach(supertype -> calls.add(new Call(supertype, call.method())));
