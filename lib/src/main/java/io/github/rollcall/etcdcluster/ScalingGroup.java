@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
+import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdUrls;
 import java.util.Comparator;
@@ -76,6 +77,6 @@ record ScalingGroup(String name, int desired, List<GroupInstance> instances, Set
     }
 
     static boolean isInstanceId(String name) {
-        return name.matches("i-[0-9a-f]{8}(?:[0-9a-f]{9})?");
+        return AutoScalingReader.isInstanceId(name);
     }
 }

@@ -1,9 +1,9 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdUrls;
-import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.tool.ExitCode;
@@ -39,7 +39,7 @@ public final class ScalingGroupReader {
 
     private static final int MOST_FILTER_VALUES = 200;
 
-    private final Supplier<AutoScalingClient> scaling;
+    private final AutoScalingReader scaling;
     private final Supplier<Ec2Client> ec2;
     private final String instanceId;
     private final LongSupplier nanoTime;
@@ -61,7 +61,7 @@ public final class ScalingGroupReader {
             String name,
             String instanceId,
             LongSupplier nanoTime) {
-        this.scaling = scaling;
+        this.scaling = new AutoScalingReader(scaling);
         this.ec2 = ec2;
         this.name = name;
         this.instanceId = instanceId;
@@ -130,34 +130,26 @@ public final class ScalingGroupReader {
     }
 
     private AutoScalingGroup describe() {
-        List<AutoScalingGroup> found = AwsErrors.translate(() -> scaling.get()
-                .describeAutoScalingGroups(r -> r.autoScalingGroupNames(name))
-                .autoScalingGroups());
-        if (found.isEmpty()) {
-            throw new RollcallException(
-                    ExitCode.CONFIG,
-                    "there is no Auto Scaling group '" + name + "' in this region: check --asg",
-                    new NoSuchElementException());
-        }
-        return found.get(0);
+        return scaling.group(name)
+                .orElseThrow(() -> new RollcallException(
+                        ExitCode.CONFIG,
+                        "there is no Auto Scaling group '" + name + "' in this region: check --asg",
+                        new NoSuchElementException()));
     }
 
     /** Returns the group as a requester of a backup. Its region and account are known once it has been read. */
     Requester requester() {
-        return new Requester(GroupId.of(name(), arn), other -> GroupFinder.exists(scaling.get(), other));
+        return new Requester(GroupId.of(name(), arn), scaling::isLive);
     }
 
     private String ownGroup() {
-        var found = AwsErrors.translate(() -> scaling.get()
-                .describeAutoScalingInstances(r -> r.instanceIds(instanceId))
-                .autoScalingInstances());
-        if (found.isEmpty()) {
-            // A group knows an instance some time after it has been launched.
-            throw new RollcallException(
-                    ExitCode.TEMPORARY,
-                    "the instance " + instanceId + " is not in an Auto Scaling group yet; use --asg to name a group");
-        }
-        return found.get(0).autoScalingGroupName();
+        // A group knows an instance some time after it has been launched.
+        return scaling.membership(instanceId)
+                .map(AutoScalingReader.Membership::group)
+                .orElseThrow(() -> new RollcallException(
+                        ExitCode.TEMPORARY,
+                        "the instance " + instanceId
+                                + " is not in an Auto Scaling group yet; use --asg to name a group"));
     }
 
     /** The group, with what EC2 knows of members that are none of its instances. */

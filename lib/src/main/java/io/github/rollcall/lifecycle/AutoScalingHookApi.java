@@ -2,13 +2,15 @@ package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.AutoScalingReader.Membership;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.lifecycle.internal.HookErrors;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -16,7 +18,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
 import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
 
 /** Calls Auto Scaling. No other class of this package uses its SDK, which is therefore loaded only for hooks. */
@@ -83,12 +84,12 @@ final class AutoScalingHookApi implements HookApi {
 
     @Override
     public String lifecycleState() {
-        return describeInstance().orElseThrow(this::notInAGroup).lifecycleState();
+        return describeInstance().orElseThrow(this::notInAGroup).state();
     }
 
     @Override
     public Optional<String> findLifecycleState() {
-        return describeInstance().map(AutoScalingInstanceDetails::lifecycleState);
+        return describeInstance().map(Membership::state);
     }
 
     @Override
@@ -120,7 +121,7 @@ final class AutoScalingHookApi implements HookApi {
         String known = group;
         String groupName = known != null && !isGroupInDoubt
                 ? known
-                : describeInstance().orElseThrow(this::notInAGroup).autoScalingGroupName();
+                : describeInstance().orElseThrow(this::notInAGroup).group();
         try {
             return calls.apply(groupName);
         } catch (RollcallException e) {
@@ -132,20 +133,12 @@ final class AutoScalingHookApi implements HookApi {
     }
 
     /** Also updates the name of the group. */
-    private Optional<AutoScalingInstanceDetails> describeInstance() {
+    private Optional<Membership> describeInstance() {
         String id = instance.get().id();
-        Optional<AutoScalingInstanceDetails> found = call(
-                        "DescribeAutoScalingInstances", () -> client().describeAutoScalingInstances(
-                                        r -> SingleAttempt.ifRequested(r).instanceIds(id)))
-                .autoScalingInstances()
-                .stream()
-                .filter(candidate -> id.equals(candidate.instanceId()))
-                .findFirst();
-        found.ifPresent(details -> {
-            if (details.autoScalingGroupName() == null || details.lifecycleState() == null) {
-                throw AwsErrors.foreign("an instance without its group or lifecycle state");
-            }
-            group = details.autoScalingGroupName();
+        Optional<Membership> found = call(
+                "DescribeAutoScalingInstances", () -> AutoScalingReader.of(aws).membership(id));
+        found.ifPresent(membership -> {
+            group = membership.group();
             isGroupInDoubt = false;
         });
         return found;
@@ -162,9 +155,7 @@ final class AutoScalingHookApi implements HookApi {
             call(action, request);
             return Outcome.ACCEPTED;
         } catch (RollcallException e) {
-            // AWS has no separate error code for this case.
-            if (AwsErrors.code(e).equals("ValidationError")
-                    && String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("no active lifecycle action")) {
+            if (HookErrors.isNoActiveAction(e)) {
                 return Outcome.NO_ACTIVE_ACTION;
             }
             throw e;

@@ -208,6 +208,15 @@ class PackagesTest {
     }
 
     @Test
+    void oneClassReadsAutoScalingGroups() {
+        assertThat(LIBRARY)
+                .flatExtracting(JavaClass::getCodeUnitAccessesFromSelf)
+                .filteredOn(call -> call.getName().matches("describeAutoScaling(Instances|Groups).*"))
+                .extracting(call -> call.getOriginOwner().getSimpleName())
+                .containsOnly("AutoScalingReader");
+    }
+
+    @Test
     void typesOfJetcdStayInEtcd() {
         only("io.etcd..", "etcd");
         only("io.grpc..", "etcd");

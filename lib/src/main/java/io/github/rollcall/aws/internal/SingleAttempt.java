@@ -3,6 +3,7 @@ package io.github.rollcall.aws.internal;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.AwsRequest;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkServiceClientConfiguration;
 
@@ -27,7 +28,11 @@ public final class SingleAttempt {
     /** Returns the request, with retries turned off if this thread is inside {@link #of}. */
     public static <B extends AwsRequest.Builder> B ifRequested(B request) {
         if (IS_ACTIVE.get()) {
-            request.overrideConfiguration(override -> override.addPlugin(SingleAttempt::turnOffRetries));
+            AwsRequestOverrideConfiguration given = request.overrideConfiguration();
+            request.overrideConfiguration(
+                    (given == null ? AwsRequestOverrideConfiguration.builder() : given.toBuilder())
+                            .addPlugin(SingleAttempt::turnOffRetries)
+                            .build());
         }
         return request;
     }

@@ -1,7 +1,8 @@
 package io.github.rollcall.lifecycle.internal;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.AutoScalingReader.Membership;
 import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
@@ -11,13 +12,11 @@ import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
 import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
 
 /**
@@ -60,12 +59,8 @@ public final class HookChecks {
         AutoScalingClient sdk = caller.aws().client(AutoScalingClient.builder());
         String id = caller.instance().id();
         String name = Permission.of("autoscaling:DescribeAutoScalingInstances")
-                .call(() -> sdk.describeAutoScalingInstances(r -> r.instanceIds(id)))
-                .autoScalingInstances()
-                .stream()
-                .filter(candidate -> id.equals(candidate.instanceId()))
-                .findFirst()
-                .map(AutoScalingInstanceDetails::autoScalingGroupName)
+                .call(() -> AutoScalingReader.of(caller.aws()).membership(id))
+                .map(Membership::group)
                 .orElseThrow(() -> RollcallException.withRemedy(
                         ExitCode.CONFIG,
                         "the instance " + id + " is not in an Auto Scaling group",
@@ -118,11 +113,7 @@ public final class HookChecks {
     }
 
     private static Finding probe(Group group, String operation, Function<String, ?> request) {
-        // AWS has no separate error code for a token that matches no action.
         return new Permission("autoscaling:" + operation, group.arn())
-                .probe(
-                        () -> request.apply(UUID.randomUUID().toString()),
-                        error -> AwsErrors.code(error).equals("ValidationError")
-                                && error.problem().toLowerCase(Locale.ROOT).contains("no active lifecycle action"));
+                .probe(() -> request.apply(UUID.randomUUID().toString()), HookErrors::isNoActiveAction);
     }
 }

@@ -2,6 +2,8 @@ package io.github.rollcall.clustercron.internal.election;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.AutoScalingReader.Membership;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
@@ -9,14 +11,9 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
-import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
-import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesResponse;
 
 /** Reads the instances of an Auto Scaling group as the members of an election. */
 @NullMarked
@@ -29,16 +26,9 @@ public final class AutoScalingMembers {
      * @throws RollcallException with {@link ExitCode#CONFIG} if the instance is in no group
      */
     public static String groupOf(AwsClients aws, String instance) {
-        DescribeAutoScalingInstancesResponse response = AwsErrors.translate(
-                () -> client(aws).describeAutoScalingInstances(request -> request.instanceIds(instance)));
-        if (!response.hasAutoScalingInstances()) {
-            throw AwsErrors.foreign("no list of instances");
-        }
-        return response.autoScalingInstances().stream()
-                .filter(details -> instance.equals(details.instanceId()))
-                .map(AutoScalingInstanceDetails::autoScalingGroupName)
-                .filter(Objects::nonNull)
-                .findFirst()
+        return AutoScalingReader.of(aws)
+                .membership(instance)
+                .map(Membership::group)
                 .orElseThrow(() -> new RollcallException(
                         ExitCode.CONFIG, instance + " is not in an Auto Scaling group in " + aws.region()));
     }
@@ -51,15 +41,10 @@ public final class AutoScalingMembers {
      */
     public static List<MemberHealth> of(AwsClients aws, String nameOrArn) {
         String name = nameOrArn.replaceFirst("^arn:[^:]+:autoscaling:.*?:autoScalingGroupName/", "");
-        DescribeAutoScalingGroupsResponse response = AwsErrors.translate(
-                () -> client(aws).describeAutoScalingGroups(request -> request.autoScalingGroupNames(name)));
-        if (!response.hasAutoScalingGroups()) {
-            throw AwsErrors.foreign("no list of groups");
-        }
-        AutoScalingGroup group = response.autoScalingGroups().stream()
+        AutoScalingGroup group = AutoScalingReader.of(aws)
+                .group(name)
                 .filter(found -> name.equals(found.autoScalingGroupName()))
                 .filter(found -> name.equals(nameOrArn) || nameOrArn.equals(found.autoScalingGroupARN()))
-                .findFirst()
                 .orElseThrow(() -> new RollcallException(
                         ExitCode.CONFIG,
                         "not found: there is no Auto Scaling group " + Printable.quote(nameOrArn) + " in "
@@ -85,9 +70,5 @@ public final class AutoScalingMembers {
             state = State.INITIAL;
         }
         return new MemberHealth(new Member(id, null), state, lifecycle, health);
-    }
-
-    private static AutoScalingClient client(AwsClients aws) {
-        return aws.client(AutoScalingClient.builder());
     }
 }

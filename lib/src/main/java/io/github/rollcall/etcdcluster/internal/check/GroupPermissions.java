@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.aws.internal.Permission;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
@@ -8,7 +9,6 @@ import io.github.rollcall.check.internal.Finding;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Filter;
 
@@ -24,15 +24,14 @@ public record GroupPermissions(Checklist list, Fact<AwsClients> aws, UnaryOperat
 
     /** Adds the row for finding an instance's group and zone, and returns a fact that is unknown if it fails. */
     public Fact<?> ownGroup() {
-        return add("autoscaling:DescribeAutoScalingInstances", clients -> clients.client(AutoScalingClient.builder())
-                .describeAutoScalingInstances(request -> request.instanceIds(NO_INSTANCE)));
+        return add("autoscaling:DescribeAutoScalingInstances", clients -> AutoScalingReader.of(clients)
+                .membership(NO_INSTANCE));
     }
 
     /** Adds the rows for reading a group and its instances, and returns a fact that is unknown if one of them fails. */
     public Fact<?> instances() {
-        Fact<?> group =
-                add("autoscaling:DescribeAutoScalingGroups", clients -> clients.client(AutoScalingClient.builder())
-                        .describeAutoScalingGroups(request -> request.autoScalingGroupNames("rollcall-check")));
+        Fact<?> group = add("autoscaling:DescribeAutoScalingGroups", clients -> AutoScalingReader.of(clients)
+                .group("rollcall-check"));
         return group.after(add("ec2:DescribeInstances", clients -> clients.client(Ec2Client.builder())
                 .describeInstances(request -> request.filters(
                         Filter.builder().name("instance-id").values(NO_INSTANCE).build()))));

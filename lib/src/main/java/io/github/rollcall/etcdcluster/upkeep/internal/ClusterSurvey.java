@@ -1,10 +1,12 @@
 package io.github.rollcall.etcdcluster.upkeep.internal;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
 import io.github.rollcall.process.Status.Level;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -67,7 +69,7 @@ public final class ClusterSurvey implements AutoCloseable {
         this.roster = roster;
         this.refresh = refresh;
         this.probe = new MemberProbe(certificates.etcd());
-        this.zones = new MemberZones(aws);
+        this.zones = new MemberZones(AutoScalingReader.of(aws), Timeline.system());
         this.certificates = certificates;
     }
 

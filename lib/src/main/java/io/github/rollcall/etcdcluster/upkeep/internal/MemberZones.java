@@ -1,18 +1,16 @@
 package io.github.rollcall.etcdcluster.upkeep.internal;
 
-import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 
 /**
  * Looks up the Availability Zones of the members that are named after instances. An instance never changes its zone, so AWS is
@@ -22,17 +20,16 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 final class MemberZones {
     private static final Duration RETRY = Duration.ofMinutes(5);
 
-    /** The limit of {@code DescribeAutoScalingInstances}. */
-    private static final int MAX_IDS = 50;
-
-    private final AwsClients aws;
+    private final AutoScalingReader scaling;
+    private final Timeline time;
     private final OutageLog outage = new OutageLog(Log.of("zones"));
     private volatile Map<String, String> known = Map.of();
     private List<String> requested = List.of();
     private long retryAt;
 
-    MemberZones(AwsClients aws) {
-        this.aws = aws;
+    MemberZones(AutoScalingReader scaling, Timeline time) {
+        this.scaling = scaling;
+        this.time = time;
     }
 
     Map<String, String> known() {
@@ -42,23 +39,18 @@ final class MemberZones {
     void update(List<EtcdMember> members) {
         List<String> ids = members.stream()
                 .map(EtcdMember::name)
-                .filter(name -> name.matches("i-[0-9a-f]{8,17}"))
+                .filter(AutoScalingReader::isInstanceId)
                 .sorted()
-                .limit(MAX_IDS)
                 .toList();
-        if (known.keySet().containsAll(ids) || (ids.equals(requested) && System.nanoTime() - retryAt < 0)) {
+        if (known.keySet().containsAll(ids) || (ids.equals(requested) && time.nanoTime() - retryAt < 0)) {
             return;
         }
         requested = ids;
-        retryAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(RETRY.toNanos(), 2 * RETRY.toNanos());
+        retryAt = time.nanoTime() + (long) (RETRY.toNanos() * (1 + time.random()));
         try {
             Map<String, String> zones = new HashMap<>(known);
-            AwsErrors.translate(() -> aws.client(AutoScalingClient.builder())
-                            .describeAutoScalingInstances(request -> request.instanceIds(ids)))
-                    .autoScalingInstances()
-                    .stream()
-                    .filter(instance -> instance.availabilityZone() != null)
-                    .forEach(instance -> zones.put(instance.instanceId(), instance.availabilityZone()));
+            scaling.memberships(ids)
+                    .forEach(member -> member.zone().ifPresent(zone -> zones.put(member.instance(), zone)));
             zones.keySet().retainAll(ids);
             known = Map.copyOf(zones);
             outage.recovered();

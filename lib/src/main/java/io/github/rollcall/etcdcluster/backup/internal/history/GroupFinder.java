@@ -1,7 +1,8 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.aws.AwsClients;
-import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.AutoScalingReader.Membership;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -11,9 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
-import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
 
 /**
  * Looks up groups in Auto Scaling. The group of a cluster is found from its members, which works wherever the backup runs and
@@ -24,10 +22,8 @@ public final class GroupFinder implements Groups {
     /** A final backup may have little time left. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The limit of DescribeAutoScalingInstances. */
-    private static final int MOST_IDS = 50;
-
     private final AwsClients clients;
+    private final AutoScalingReader scaling;
     private final Optional<String> configured;
     private final Map<String, GroupId> described = new ConcurrentHashMap<>();
 
@@ -38,17 +34,13 @@ public final class GroupFinder implements Groups {
      */
     public GroupFinder(AwsClients clients, Optional<String> configured) {
         this.clients = clients;
+        this.scaling = AutoScalingReader.of(clients).within(TIMEOUT);
         this.configured = configured;
-    }
-
-    /** Returns true if a group with this name exists and is not being deleted. */
-    public static boolean exists(AutoScalingClient client, String name) {
-        return describe(client, name).filter(found -> found.status() == null).isPresent();
     }
 
     @Override
     public Requester requester(String name) {
-        return new Requester(described(name).orElseGet(() -> GroupId.named(name)), other -> exists(client(), other));
+        return new Requester(described(name).orElseGet(() -> GroupId.named(name)), scaling::isLive);
     }
 
     /** Returns the name of an instance's group, or empty if it is in none. */
@@ -60,8 +52,7 @@ public final class GroupFinder implements Groups {
     public Succession.Group of(List<EtcdMember> members) {
         List<String> ids = members.stream()
                 .map(EtcdMember::name)
-                .filter(name -> name.matches("i-[0-9a-f]{8}(?:[0-9a-f]{9})?"))
-                .limit(MOST_IDS)
+                .filter(AutoScalingReader::isInstanceId)
                 .toList();
         if (ids.isEmpty()) {
             return assumed();
@@ -97,7 +88,7 @@ public final class GroupFinder implements Groups {
     private Optional<GroupId> described(String name) {
         try {
             Optional<GroupId> id = Optional.ofNullable(described.get(name))
-                    .or(() -> describe(client(), name).map(found -> GroupId.of(name, found.autoScalingGroupARN())));
+                    .or(() -> scaling.group(name).map(found -> GroupId.of(name, found.autoScalingGroupARN())));
             id.ifPresent(found -> described.put(name, found));
             return id;
         } catch (RollcallException e) {
@@ -106,27 +97,11 @@ public final class GroupFinder implements Groups {
         }
     }
 
-    private static Optional<AutoScalingGroup> describe(AutoScalingClient client, String name) {
-        return AwsErrors.translate(() -> client.describeAutoScalingGroups(request -> request.autoScalingGroupNames(name)
-                                .overrideConfiguration(call -> call.apiCallTimeout(TIMEOUT)))
-                        .autoScalingGroups())
-                .stream()
-                .findFirst();
-    }
-
-    private AutoScalingClient client() {
-        return clients.client(AutoScalingClient.builder());
-    }
-
     private List<String> groupsOf(List<String> ids) {
-        return AwsErrors.translate(() -> client()
-                .describeAutoScalingInstances(
-                        request -> request.instanceIds(ids).overrideConfiguration(call -> call.apiCallTimeout(TIMEOUT)))
-                .autoScalingInstances()
-                .stream()
-                .filter(instance -> !String.valueOf(instance.lifecycleState()).startsWith("Detach"))
-                .map(AutoScalingInstanceDetails::autoScalingGroupName)
+        return scaling.memberships(ids).stream()
+                .filter(member -> !member.state().startsWith("Detach"))
+                .map(Membership::group)
                 .distinct()
-                .toList());
+                .toList();
     }
 }
