@@ -47,8 +47,9 @@ public final class ClusterCronService {
     private final Supplier<InstanceIdentity> identity;
     private final Elector elector;
     private final JobStorage storage;
+    private final Timeline time = Timeline.system();
     /** The start by this node's clock, which is also the clock of its cron. */
-    private final Instant start = Instant.now();
+    private final Instant start = time.instant();
 
     private final Optional<Slot> slot;
     private final Shutdown shutdown;
@@ -95,7 +96,7 @@ public final class ClusterCronService {
         elector = new Elector(fleet, health, options.spread, shutdown);
         slot = job.slotAt(start);
         listener = job.listener();
-        command = new CommandRunner(job.commandSettings(), slot, shutdown);
+        command = new CommandRunner(job.commandSettings(), slot, shutdown, time);
     }
 
     /**
@@ -196,7 +197,7 @@ public final class ClusterCronService {
 
     private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
         try (storage) {
-            return new CoordinatedRun(storage.open(), job.plan(slot), instance, shutdown, Timeline.system())
+            return new CoordinatedRun(storage.open(), job.plan(slot), instance, shutdown, time)
                     .run(turn, this::runCommand)
                     .map(this::exitCode)
                     .orElseGet(() -> shutdown.isRequested() ? stopped() : options.skipExitCode);

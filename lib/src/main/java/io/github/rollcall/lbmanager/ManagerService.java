@@ -30,7 +30,6 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +56,7 @@ public final class ManagerService implements Monitored {
         RUNNING_ONCE
     }
 
+    private final InstantSource clock = InstantSource.system();
     private final Log log = Log.of("lbmanager");
     private final ManagerOptions.Keys keys;
     private final Duration resync;
@@ -108,7 +108,6 @@ public final class ManagerService implements Monitored {
         AwsClients aws = balancers.clients();
         LoadBalancerApis apis = new LoadBalancerApis(aws, balancers.rate, leadership::require, how.dnsTtl());
         ChangeHistory history = new ChangeHistory();
-        InstantSource clock = InstantSource.system();
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 desired, planner, this::holdReason, store, apis::of, history, threads::nanoTime);
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
@@ -236,7 +235,7 @@ public final class ManagerService implements Monitored {
     }
 
     private void activated() {
-        stepDown.activated(Instant.now());
+        stepDown.activated(clock.instant());
         firstActive.complete(null);
     }
 
@@ -244,7 +243,7 @@ public final class ManagerService implements Monitored {
         restoreGuard.noteRevision();
         if (leadership.isContested()
                 && loop.isActive()
-                && stepDown.isDue(loop.lastRead(), loop.readProblems().values(), Instant.now())) {
+                && stepDown.isDue(loop.lastRead(), loop.readProblems().values(), clock.instant())) {
             log.warn("this replica cannot read AWS; stepping down so that another can lead");
             leadership.stepDown();
         }
@@ -256,7 +255,7 @@ public final class ManagerService implements Monitored {
                 && watcher.lastContact()
                         .plus(resync.multipliedBy(2))
                         .plus(ETCD_TIMEOUT)
-                        .isBefore(Instant.now());
+                        .isBefore(clock.instant());
     }
 
     /** Returns the reason why removals are suspended in all load balancers, or null. */

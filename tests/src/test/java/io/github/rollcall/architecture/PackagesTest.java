@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which package of the library may use which other, and whose types stay where. */
 class PackagesTest {
@@ -205,6 +206,34 @@ class PackagesTest {
         assertThat(LIBRARY.get(Progress.class).getField("OUT").getAccessesToSelf())
                 .extracting(access -> access.getOriginOwner().getSimpleName())
                 .containsOnly("Progress", "HookRules", "LeaveSteps", "MembershipLoop");
+    }
+
+    /** These packages hold the rules that depend on time. The other packages time real sockets and processes, or stamp records. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "lifecycle",
+                "loadbalancer",
+                "membership",
+                "elbpresence",
+                "script",
+                "lbmanager.internal",
+                "containers.internal",
+                "clustercron.internal.election",
+                "etcdcluster.internal",
+                "etcdcluster.backup.internal",
+                "etcdcluster.upkeep.internal"
+            })
+    void rulesDoNotReadTheSystemClock(String name) {
+        assertThat(LIBRARY)
+                .filteredOn(type -> isIn(type, name))
+                .isNotEmpty()
+                .flatExtracting(JavaClass::getCodeUnitAccessesFromSelf)
+                .filteredOn(call -> call.getTarget()
+                        .getFullName()
+                        .matches(
+                                "java\\.lang\\.System\\.(nanoTime|currentTimeMillis).*|java\\.time\\.\\w+\\.now\\(\\)"))
+                .isEmpty();
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,7 +103,10 @@ class SlotClaimTest {
     private CommandRunner command(String... words) {
         String[] line = Stream.concat(Stream.of("elb", "web"), Stream.of(words)).toArray(String[]::new);
         return new CommandRunner(
-                new CronJob(ThrottledFleetTest.options(line)).commandSettings(), Optional.empty(), shutdown);
+                new CronJob(ThrottledFleetTest.options(line)).commandSettings(),
+                Optional.empty(),
+                shutdown,
+                Timeline.system());
     }
 
     private int run(CommandRunner command) {

@@ -8,6 +8,7 @@ import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RetryPolicies;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +36,7 @@ final class BackupSchedule {
     private final LocalMember local;
     private final Coordination coordination;
     private final ChangeHistory history;
+    private final Timeline time;
     private final Task listing = new Task(Task.Kind.LIST);
     private final Task backingUp = new Task(Task.Kind.BACKUP);
     private final Task pruning = new Task(Task.Kind.PRUNE);
@@ -63,12 +65,14 @@ final class BackupSchedule {
             Duration interval,
             LocalMember local,
             Coordination coordination,
-            ChangeHistory history) {
+            ChangeHistory history,
+            Timeline time) {
         this.backups = backups;
         this.interval = interval;
         this.local = local;
         this.coordination = coordination;
         this.history = history;
+        this.time = time;
     }
 
     /** Does the work that is due, and returns the time until the next step. */
@@ -80,8 +84,8 @@ final class BackupSchedule {
         }
         boolean isStale = mayBeNewCluster
                 || stored.isEmpty()
-                || Duration.ofNanos(System.nanoTime() - listedAt).compareTo(MAX_LIST_INTERVAL) >= 0
-                || Duration.ofNanos(System.nanoTime() - listedAt).compareTo(interval) >= 0;
+                || time.since(listedAt).compareTo(MAX_LIST_INTERVAL) >= 0
+                || time.since(listedAt).compareTo(interval) >= 0;
         // The previous coordinator may have taken the backup that appears to be due.
         boolean isListed = !(isStale || isDue()) || listing.attempt(this::list);
         if (isDue() && !backUp()) {
@@ -110,13 +114,13 @@ final class BackupSchedule {
 
     /** Returns the newest backup of the local member's cluster. */
     Optional<Backup> newest() {
-        return newest(stored.orElse(List.of()), clusterId, Instant.now());
+        return newest(stored.orElse(List.of()), clusterId, time.instant());
     }
 
     /** Returns the age of the newest backup in seconds: infinite if there is none, and NaN before the store was listed. */
     double ageInSeconds() {
         return newest().map(backup -> Math.max(
-                        0, Duration.between(backup.time(), Instant.now()).toMillis() / 1000.0))
+                        0, Duration.between(backup.time(), time.instant()).toMillis() / 1000.0))
                 .orElse(stored.isPresent() ? Double.POSITIVE_INFINITY : Double.NaN);
     }
 
@@ -142,10 +146,10 @@ final class BackupSchedule {
     }
 
     private boolean isDue() {
-        boolean hasJustRun = takenAt.filter(time -> System.nanoTime() - time < interval.toNanos())
+        boolean hasJustRun = takenAt.filter(taken -> time.since(taken).compareTo(interval) < 0)
                 .isPresent();
         boolean hasRecent = newest().filter(
-                        backup -> backup.time().plus(interval).isAfter(Instant.now()))
+                        backup -> backup.time().plus(interval).isAfter(time.instant()))
                 .isPresent();
         boolean isScheduled = !hasJustRun && !(hasRecent && isPolicyRecorded);
         return coordination.isCoordinator() && clusterId.isPresent() && (isScheduled || hasUnrecordedMember());
@@ -180,7 +184,7 @@ final class BackupSchedule {
         } else {
             stored = Optional.of(backups.store().list());
         }
-        listedAt = System.nanoTime();
+        listedAt = time.nanoTime();
     }
 
     private void notePolicy(BackupService.Coverage coverage) {
@@ -195,7 +199,7 @@ final class BackupSchedule {
     /** A failed listing does not prevent a backup. */
     private boolean backUp() {
         return backingUp.attempt(() -> {
-            long begunAt = System.nanoTime();
+            long begunAt = time.nanoTime();
             Set<String> peers = startedPeers();
             Backup backup = backups.take(List.of(local.url()));
             peersAtOwnBackup = peers;

@@ -5,8 +5,8 @@ import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -34,17 +34,25 @@ final class MembershipLoop {
     private final Coordination coordination;
     private final Lifecycle lifecycle;
     private final Duration leaveTimeout;
+    private final Timeline time;
     private final Log log = Log.of("leave");
     private Phase phase = new Staying(Presence.PRESENT);
-    private long nextRemoval = System.nanoTime();
+    private long nextRemoval;
 
     MembershipLoop(
-            MemberCare care, LocalMember local, Coordination coordination, Lifecycle lifecycle, Duration leaveTimeout) {
+            MemberCare care,
+            LocalMember local,
+            Coordination coordination,
+            Lifecycle lifecycle,
+            Duration leaveTimeout,
+            Timeline time) {
         this.care = care;
         this.local = local;
         this.coordination = coordination;
         this.lifecycle = lifecycle;
         this.leaveTimeout = leaveTimeout;
+        this.time = time;
+        this.nextRemoval = time.nanoTime();
     }
 
     /** Does the work that is due, and returns the time until the next step. */
@@ -57,9 +65,9 @@ final class MembershipLoop {
         }
         if (!coordination.isCoordinator()) {
             care.standBy();
-        } else if (System.nanoTime() - nextRemoval >= 0) {
+        } else if (time.nanoTime() - nextRemoval >= 0) {
             care.removeGoneMembers();
-            nextRemoval = System.nanoTime() + REMOVAL_INTERVAL.toNanos();
+            nextRemoval = time.nanoTime() + REMOVAL_INTERVAL.toNanos();
         }
         return phase instanceof Leaving ? LEAVE_RETRY : TICK;
     }
@@ -74,9 +82,8 @@ final class MembershipLoop {
             return phase;
         }
         lifecycle.report(Progress.IN_TRANSITION);
-        TerminationPlan departure = phase instanceof Leaving leaving
-                ? leaving.departure()
-                : new TerminationPlan(care, leaveTimeout, InstantSource.system());
+        TerminationPlan departure =
+                phase instanceof Leaving leaving ? leaving.departure() : new TerminationPlan(care, leaveTimeout, time);
         return departure.step(Optional.ofNullable(notice.deadline())) ? new Released() : new Leaving(departure);
     }
 

@@ -20,6 +20,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -69,21 +70,27 @@ public final class WatchService {
      * @param aws provides the call counts for the metrics
      */
     public void run(Monitoring monitoring, AwsClients aws) {
+        Timeline time = Timeline.system();
         try (monitoring;
                 MemberUpkeep members = new MemberUpkeep(cluster);
                 LocalMember local = new LocalMember(cluster.etcd(), members.localClientUrl(), me);
                 EtcdConnection etcd = cluster.etcd().connect(List.of(local.url()), LocalMember.TIMEOUT);
                 Coordination coordination = new Coordination(etcd, local, me.id(), threads);
                 ClusterSurvey survey = new ClusterSurvey(
-                        () -> roster(local), local::check, new Certificates(cluster.etcd(), options.variables()), aws);
+                        () -> roster(local),
+                        local::check,
+                        new Certificates(cluster.etcd(), options.variables()),
+                        aws,
+                        time);
                 lifecycle) {
             ChangeHistory history = new ChangeHistory();
             Optional<BackupSchedule> schedule = backups.map(
-                    service -> new BackupSchedule(service, options.backupEvery, local, coordination, history));
+                    service -> new BackupSchedule(service, options.backupEvery, local, coordination, history, time));
             Defragmenter defragmenter =
                     new Defragmenter(cluster.etcd(), options.defragThresholdBytes(), local, coordination, history);
             MemberCare care = new MemberCare(members, local, new LeaveLock(etcd), backups, history);
-            MembershipLoop membership = new MembershipLoop(care, local, coordination, lifecycle, options.leaveTimeout);
+            MembershipLoop membership =
+                    new MembershipLoop(care, local, coordination, lifecycle, options.leaveTimeout, time);
             HealthLoop health = new HealthLoop(local, coordination, membership, monitoring);
 
             monitoring.start(new WatchReport(

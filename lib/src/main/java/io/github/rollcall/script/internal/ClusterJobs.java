@@ -62,6 +62,7 @@ public final class ClusterJobs {
      */
     public record FailedJob(String name, String state, Instant lastRun, String node, Optional<Integer> exit) {}
 
+    private final Timeline time = Timeline.system();
     private final Supplier<AwsClients> aws;
     private final Supplier<InstanceIdentity> self;
     private final Supplier<EtcdConnection> etcd;
@@ -86,7 +87,7 @@ public final class ClusterJobs {
             throw new RollcallException(ExitCode.USAGE, "the slot is " + slot + ": expected 2 seconds to 50 years");
         }
         Slot current =
-                Slot.at(Instant.now(), JobNames.checked("the job", job), new SlotLength.Fixed(slot), ZoneOffset.UTC);
+                Slot.at(time.instant(), JobNames.checked("the job", job), new SlotLength.Fixed(slot), ZoneOffset.UTC);
         Supplier<JobStore> jobs = store(store);
         InstanceIdentity instance = self.get();
         Shutdown shutdown = Shutdown.byCode();
@@ -102,7 +103,7 @@ public final class ClusterJobs {
         Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
         JobPlan plan = new JobPlan(job, Optional.of(current), false, recording);
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        Optional<RunResult> result = new CoordinatedRun(jobs.get(), plan, instance.id(), shutdown, Timeline.system())
+        Optional<RunResult> result = new CoordinatedRun(jobs.get(), plan, instance.id(), shutdown, time)
                 .run(Turn.NOW, mayRetry -> run(block, current, failure));
         if (failure.get() instanceof Error error) {
             throw error;
@@ -124,13 +125,13 @@ public final class ClusterJobs {
                         .certain());
     }
 
-    private static RunResult run(Runnable block, Slot slot, AtomicReference<Throwable> failure) {
-        if (!Instant.now().isBefore(slot.span().latestStart())) {
-            failure.set(new RollcallException(
-                    ExitCode.TEMPORARY, "not run: the start was delayed for too long, past the end of the next slot"));
+    private RunResult run(Runnable block, Slot slot, AtomicReference<Throwable> failure) {
+        Optional<String> refusal = slot.refusalAt(time.instant());
+        if (refusal.isPresent()) {
+            failure.set(new RollcallException(ExitCode.TEMPORARY, refusal.get()));
             return RunResult.notStarted(ExitCode.TEMPORARY);
         }
-        long begin = System.nanoTime();
+        long begin = time.nanoTime();
         int exit = ExitCode.OK;
         try {
             block.run();
@@ -138,7 +139,7 @@ public final class ClusterJobs {
             failure.set(e);
             exit = e instanceof RollcallException known ? known.exit() : ExitCode.SOFTWARE;
         }
-        return new RunResult(exit, 1, Duration.ofNanos(System.nanoTime() - begin), "");
+        return new RunResult(exit, 1, time.since(begin), "");
     }
 
     /** Returns the jobs that are failed, lost or overdue, sorted by name. It fails if a status is malformed. */
@@ -151,7 +152,7 @@ public final class ClusterJobs {
         if (jobs.found().isEmpty()) {
             Log.of("jobs").warn("no job is recorded in " + store + "; check that this is the store that the jobs use");
         }
-        Instant now = Instant.now();
+        Instant now = time.instant();
         return jobs.found().stream()
                 .filter(job -> job.state(now).needsAttention())
                 .map(job -> {
@@ -168,7 +169,7 @@ public final class ClusterJobs {
             return () -> new EtcdJobStore(etcd.get());
         }
         S3StoreSettings settings = S3StoreSettings.parse("the store", name, new S3Options());
-        return () -> new S3JobStore(aws.get(), settings, Timeline.system());
+        return () -> new S3JobStore(aws.get(), settings, time);
     }
 
     private static Fleet fleet(String text) {

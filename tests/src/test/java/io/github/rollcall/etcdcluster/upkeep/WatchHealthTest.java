@@ -17,6 +17,7 @@ import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.process.Status.Level;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -72,7 +73,8 @@ class WatchHealthTest {
                     staying.status().memberId());
             AtomicReference<Roster> roster = new AtomicReference<>(list.get());
             Certificates none = new Certificates(new EtcdOptions(), Map.of());
-            try (ClusterSurvey survey = new ClusterSurvey(roster::get, () -> roster.set(list.get()), none, null)) {
+            try (ClusterSurvey survey =
+                    new ClusterSurvey(roster::get, () -> roster.set(list.get()), none, null, Timeline.system())) {
                 assertThat(leaving.tool("--leave").run().exit()).isZero();
                 leaving.kill();
 

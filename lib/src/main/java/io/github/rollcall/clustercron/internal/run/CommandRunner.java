@@ -7,11 +7,11 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +34,7 @@ public final class CommandRunner {
     private final List<String> command;
     private final Optional<Slot> slot;
     private final Shutdown shutdown;
+    private final Timeline time;
     private final OutputTail tail = new OutputTail();
     private final Log log = Log.of("clustercron");
     private volatile OrphanGuard guard = OrphanGuard.none();
@@ -47,11 +48,12 @@ public final class CommandRunner {
      * @param slot limits how late the command and its retries may start
      * @param shutdown its first signal is forwarded to the run, and its second signal kills the run
      */
-    public CommandRunner(CommandSettings settings, Optional<Slot> slot, Shutdown shutdown) {
+    public CommandRunner(CommandSettings settings, Optional<Slot> slot, Shutdown shutdown, Timeline time) {
         this.settings = settings;
         this.command = List.copyOf(settings.words());
         this.slot = slot;
         this.shutdown = shutdown;
+        this.time = time;
         // An Error on a thread of this process is no reason to stop the command.
         shutdown.outliveErrors();
         shutdown.onRequest(this::stop);
@@ -91,8 +93,9 @@ public final class CommandRunner {
         if (shutdown.isRequested()) {
             return RunResult.notStarted(stopped());
         }
-        if (slot.isPresent() && !Instant.now().isBefore(slot.get().span().latestStart())) {
-            log.error("not run: the start was delayed for too long, past the end of the next slot");
+        Optional<String> refusal = slot.flatMap(own -> own.refusalAt(time.instant()));
+        if (refusal.isPresent()) {
+            log.error(refusal.get());
             return RunResult.notStarted(ExitCode.TEMPORARY);
         }
         if (command.isEmpty()) {
@@ -104,7 +107,7 @@ public final class CommandRunner {
         }
         RunProcesses all = new RunProcesses(guard::watch);
         processes = all;
-        long begin = System.nanoTime();
+        long begin = time.nanoTime();
         RunResult result = attempts(all, mayRetry, begin);
         if (shutdown.isRequested()) {
             // A signal between two attempts also stops what the earlier attempts left running.
@@ -122,7 +125,7 @@ public final class CommandRunner {
         do {
             try {
                 int exit = attempt(all, begin);
-                result = new RunResult(exit, result.attempts() + 1, since(begin), tail.text());
+                result = new RunResult(exit, result.attempts() + 1, time.since(begin), tail.text());
             } catch (RollcallException notStarted) {
                 log.trace(notStarted);
                 if (!shutdown.isRequested()) {
@@ -170,11 +173,11 @@ public final class CommandRunner {
     }
 
     private boolean isInTime(Duration delay, long begin) {
-        if (isAfterTimeout(since(begin).plus(delay))) {
+        if (isAfterTimeout(time.since(begin).plus(delay))) {
             log.warn("not retried: the next attempt would start after the end of --timeout");
             return false;
         }
-        if (slot.isPresent() && !Instant.now().plus(delay).isBefore(slot.get().end())) {
+        if (slot.isPresent() && !time.instant().plus(delay).isBefore(slot.get().end())) {
             log.warn("not retried: the next attempt would start after the end of the slot");
             return false;
         }
@@ -189,15 +192,15 @@ public final class CommandRunner {
     private int attempt(RunProcesses all, long begin) {
         ChildProcess process = start(all);
         List<OutputPump> pumps = settings.has(Feature.KEEP_OUTPUT) ? pumpOutput(process.process()) : List.of();
-        long attemptBegin = System.nanoTime();
+        long attemptBegin = time.nanoTime();
         CompletableFuture<Integer> ended = process.ended();
         log.info("started", "command", command.get(0), "pid", process.process().pid());
         if (settings.timeout().isPresent()
-                && !process.endsWithin(settings.timeout().get().minus(since(begin)))) {
+                && !process.endsWithin(settings.timeout().get().minus(time.since(begin)))) {
             stopAfterTimeout(all);
         }
         int exit = ended.join();
-        log.info("ended", "command", command.get(0), "exit", exit, "after", since(attemptBegin));
+        log.info("ended", "command", command.get(0), "exit", exit, "after", time.since(attemptBegin));
         if (hasTimedOut || shutdown.isRequested() || isDeathBySignal(exit)) {
             awaitLeftovers(all, begin);
         }
@@ -248,7 +251,7 @@ public final class CommandRunner {
         while (!all.endWithin(POLL) && !Thread.currentThread().isInterrupted()) {
             if (hasTimedOut) {
                 all.signal("KILL");
-            } else if (isAfterTimeout(since(begin))) {
+            } else if (isAfterTimeout(time.since(begin))) {
                 stopAfterTimeout(all);
             }
         }
@@ -256,9 +259,5 @@ public final class CommandRunner {
 
     private boolean isAfterTimeout(Duration elapsed) {
         return settings.timeout().filter(limit -> elapsed.compareTo(limit) >= 0).isPresent();
-    }
-
-    private static Duration since(long nanoTime) {
-        return Duration.ofNanos(System.nanoTime() - nanoTime);
     }
 }

@@ -66,6 +66,13 @@ public record Slot(CronSlot span, Optional<String> localName) {
         return localName.orElse(span.begin().toString());
     }
 
+    /** Returns the reason why a run must not start at this time, if any. After that time, the store may have forgotten the slot. */
+    public Optional<String> refusalAt(Instant now) {
+        return now.isBefore(span.latestStart())
+                ? Optional.empty()
+                : Optional.of("not run: the start was delayed for too long, past the end of the next slot");
+    }
+
     public String job() {
         return span.job();
     }

@@ -50,12 +50,13 @@ public final class ClusterSurvey implements AutoCloseable {
     private final MemberProbe probe;
     private final MemberZones zones;
     private final Certificates certificates;
+    private final Timeline time;
     private final Log log = Log.of("watch");
     private volatile Map<Long, MemberCondition> states = Map.of();
     private volatile List<CertificateExpiry> expiries = List.of();
     private List<Risk> logged = List.of();
     private Optional<EtcdMember> certificatesOf = Optional.empty();
-    private long certificatesDue = System.nanoTime();
+    private long certificatesDue;
 
     /**
      * Makes no request.
@@ -65,12 +66,15 @@ public final class ClusterSurvey implements AutoCloseable {
      * @param certificates reads the certificates, and has the options for connections to the members
      * @param aws looks up the zones
      */
-    public ClusterSurvey(Supplier<Roster> roster, Runnable refresh, Certificates certificates, AwsClients aws) {
+    public ClusterSurvey(
+            Supplier<Roster> roster, Runnable refresh, Certificates certificates, AwsClients aws, Timeline time) {
         this.roster = roster;
         this.refresh = refresh;
         this.probe = new MemberProbe(certificates.etcd());
-        this.zones = new MemberZones(AutoScalingReader.of(aws), Timeline.system());
+        this.zones = new MemberZones(AutoScalingReader.of(aws), time);
         this.certificates = certificates;
+        this.time = time;
+        this.certificatesDue = time.nanoTime();
     }
 
     /** Probes the members once, logs what has changed, and returns the time until the next step. */
@@ -94,11 +98,11 @@ public final class ClusterSurvey implements AutoCloseable {
     /** Reads the zones and certificates that are due, and returns the time until the next step. */
     public Duration checkSurroundings() {
         Roster now = roster.get();
-        if (!now.local().equals(certificatesOf) || System.nanoTime() - certificatesDue >= 0) {
+        if (!now.local().equals(certificatesOf) || time.nanoTime() - certificatesDue >= 0) {
             certificatesOf = now.local();
             expiries = certificates.read(certificatesOf);
             boolean isComplete = expiries.stream().allMatch(CertificateExpiry.Known.class::isInstance);
-            certificatesDue = System.nanoTime() + (isComplete ? CERTIFICATE_INTERVAL : CERTIFICATE_RETRY).toNanos();
+            certificatesDue = time.nanoTime() + (isComplete ? CERTIFICATE_INTERVAL : CERTIFICATE_RETRY).toNanos();
         }
         zones.update(now.members());
         return now.members().isEmpty() ? BEFORE_FIRST_LIST : INTERVAL;
@@ -122,7 +126,7 @@ public final class ClusterSurvey implements AutoCloseable {
 
     /** Returns the conditions to warn about. */
     public List<Risk> risks() {
-        Instant now = Instant.now();
+        Instant now = time.instant();
         return Stream.concat(outlook().risks().stream(), expiries.stream().flatMap(expiry -> expiry.risk(now).stream()))
                 .toList();
     }

@@ -2,26 +2,47 @@ package io.github.rollcall.clustercron.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.harness.FakeClock;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommandRunnerTest {
-    @Test
-    void aSlowCheckBeforeARetryCountsTowardsTheTimeout() {
-        CommandSettings settings = new CommandSettings(
-                List.of("false"), Set.of(), Optional.of(Duration.ofSeconds(2)), OptionalInt.empty(), 1, Duration.ZERO);
-        Shutdown shutdown = Shutdown.byCode();
+    private static final Duration HOUR = Duration.ofHours(1);
 
-        RunResult result = new CommandRunner(settings, Optional.empty(), shutdown).run(() -> {
-            shutdown.sleep(Duration.ofSeconds(2));
+    private final FakeClock clock = new FakeClock();
+    private final Slot slot = Slot.at(clock.timeline().instant(), "report", new SlotLength.Fixed(HOUR), ZoneOffset.UTC);
+
+    @ParameterizedTest
+    @CsvSource({"599, 2", "600, 1"})
+    void aSlowCheckBeforeARetryCountsTowardsTheTimeout(int seconds, int attempts) {
+        RunResult result = failing(Optional.of(Duration.ofMinutes(10))).run(() -> {
+            clock.advance(Duration.ofSeconds(seconds));
             return true;
         });
 
-        assertThat(result.attempts()).isOne();
+        assertThat(result.attempts()).isEqualTo(attempts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3599, 2, 1", "3600, 1, 1", "7199, 1, 1", "7200, 0, 75"})
+    void aRunRetriesInItsSlotAndStartsInTheNextAtTheLatest(int seconds, int attempts, int exit) {
+        clock.advance(Duration.ofSeconds(seconds));
+
+        RunResult result = failing(Optional.empty()).run(() -> true);
+
+        assertThat(result.attempts()).isEqualTo(attempts);
+        assertThat(result.exit()).isEqualTo(exit);
+    }
+
+    private CommandRunner failing(Optional<Duration> timeout) {
+        CommandSettings settings =
+                new CommandSettings(List.of("false"), Set.of(), timeout, OptionalInt.empty(), 1, Duration.ZERO);
+        return new CommandRunner(settings, Optional.of(slot), clock.shutdown(), clock.timeline());
     }
 }
