@@ -4,15 +4,13 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
-import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
+import io.github.rollcall.tool.internal.Stoppable;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +104,6 @@ public record EtcdClusterService(
         return new ClusterObserver(options, etcd.endpointsOfOption(), me, groups, prober, purpose, log);
     }
 
-    /** Works on another thread, because a call to AWS or etcd cannot be interrupted and a shutdown must not wait for it. */
     private <T> T inBackground(Mode mode, @Nullable BackupStore store, BiFunction<DecisionLog, ClusterJoiner, T> work) {
         options.check();
         if (mode == Mode.START && store == null && options.restore().needsStore()) {
@@ -114,26 +111,15 @@ public record EtcdClusterService(
                     ExitCode.USAGE, "--restore needs --backup-url or ROLLCALL_BACKUP_URL, which name the backup store");
         }
         etcd.login();
-        CompletableFuture<T> result = CompletableFuture.supplyAsync(
-                () -> {
-                    // Close the connections first: an exiting JVM waits 0.3 s for threads that are blocked on the
-                    // network.
-                    try (Prober prober = options.prober(etcd)) {
-                        ClusterObserver observer = observer(prober, purpose(mode));
-                        try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, store, shutdown)) {
-                            return work.apply(observer.log(), joiner);
-                        }
-                    }
-                },
-                task -> new DaemonThreads(TOOL).newThread(task).start());
-        shutdown.onRequest(() -> result.completeExceptionally(new RollcallException(
-                ExitCode.TEMPORARY,
-                "stopped by " + shutdown.await() + ": nothing is printed; the next start continues the work")));
-        try {
-            return result.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
-        }
+        return Stoppable.get(TOOL, shutdown, ": nothing is printed; the next start continues the work", () -> {
+            // Close the connections first: an exiting JVM waits 0.3 s for threads that are blocked on the network.
+            try (Prober prober = options.prober(etcd)) {
+                ClusterObserver observer = observer(prober, purpose(mode));
+                try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, store, shutdown)) {
+                    return work.apply(observer.log(), joiner);
+                }
+            }
+        });
     }
 
     private static Purpose purpose(Mode mode) {
