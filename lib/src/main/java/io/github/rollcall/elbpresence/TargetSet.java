@@ -101,7 +101,7 @@ final class TargetSet {
         }
         Polling polling = Polling.ofChanges(timeline::random);
         try {
-            Retry.withDelays(failures -> polling.nextPause())
+            Retry.withDelays((failure, failures) -> polling.nextPause())
                     .within(patience)
                     .clock(timeline::nanoTime, Period.endless(timeline)::sleep)
                     .logging(new OutageLog(log))

@@ -68,7 +68,7 @@ public record EtcdClusterService(
     public EtcdEnvironment run(Mode mode, StartupPatience startup, @Nullable BackupStore store) {
         Mode task = effective(mode);
         StartupPatience atBoot = task == Mode.START ? startup : new StartupPatience(Duration.ZERO);
-        return inBackground(task, store, (log, joiner) -> new Retries(patience, atBoot, log, shutdown)
+        return inBackground(task, store, (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
                 .untilDone(joiner::run, joiner::restoreTime));
     }
 

@@ -34,7 +34,7 @@ public record RetryPolicies(Duration first, Duration most) {
      */
     public <R> R retry(
             Predicate<RollcallException> isRetried, Predicate<Duration> pause, OutageLog outage, Supplier<R> attempt) {
-        return Retry.withDelays(this::delay)
+        return Retry.withDelays((failure, failures) -> delay(failures))
                 .when(isRetried)
                 .clock(System::nanoTime, pause)
                 .logging(outage)

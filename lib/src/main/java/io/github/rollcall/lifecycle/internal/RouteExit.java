@@ -102,7 +102,7 @@ final class RouteExit {
     private LeaveOutcome retry(Period period, long start, Duration beforeStop) {
         Polling polling = Polling.ofChanges(period.timeline()::random);
         AtomicReference<Duration> left = new AtomicReference<>(Duration.ZERO);
-        return Retry.withDelays(failures -> pause(polling, Objects.requireNonNull(left.get())))
+        return Retry.withDelays((failure, failures) -> pause(polling, Objects.requireNonNull(left.get())))
                 .when(error -> {
                     Duration time = (situation.isStopping() ? terms.retryFor() : beforeStop)
                             .minus(period.since(situation.orStop(start)))

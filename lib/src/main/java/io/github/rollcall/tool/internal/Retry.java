@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,7 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Retry {
-    private final IntFunction<Duration> delays;
+    /** Chooses the delay before the next attempt. */
+    public interface Delays {
+        /**
+         * Returns the delay after a failure that is retried.
+         *
+         * @param failures the number of failures so far, which starts at 1
+         */
+        Duration after(RollcallException failure, int failures);
+    }
+
+    private final Delays delays;
     private int fewestAttempts = 1;
     private int mostAttempts = Integer.MAX_VALUE;
     private OptionalLong firstFailure = OptionalLong.empty();
@@ -35,7 +44,7 @@ public final class Retry {
     private @Nullable Predicate<Duration> pause;
     private @Nullable OutageLog outage;
 
-    private Retry(IntFunction<Duration> delays) {
+    private Retry(Delays delays) {
         this.delays = delays;
     }
 
@@ -44,8 +53,8 @@ public final class Retry {
         return new Retry(new Backoff(first, longest));
     }
 
-    /** Takes each delay from a function of the number of failures so far, which starts at 1. */
-    public static Retry withDelays(IntFunction<Duration> delays) {
+    /** Takes each delay from a function. */
+    public static Retry withDelays(Delays delays) {
         return new Retry(delays);
     }
 
@@ -116,7 +125,7 @@ public final class Retry {
                 if (outage != null) {
                     outage.failed(failure, "retrying");
                 }
-                if (!sleep(delays.apply(attempts))) {
+                if (!sleep(delays.after(failure, attempts))) {
                     throw failure;
                 }
             }
@@ -158,9 +167,9 @@ public final class Retry {
     }
 
     /** The jitter separates clients that failed together. Its lower bound keeps the request rate low. */
-    private record Backoff(Duration first, Duration longest) implements IntFunction<Duration> {
+    private record Backoff(Duration first, Duration longest) implements Delays {
         @Override
-        public Duration apply(int failures) {
+        public Duration after(RollcallException failure, int failures) {
             long ceiling = Math.min(longest.toMillis(), first.toMillis() << Math.min(failures - 1, 30));
             return Duration.ofMillis(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1));
         }

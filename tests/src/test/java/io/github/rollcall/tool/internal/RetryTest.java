@@ -19,7 +19,7 @@ class RetryTest {
     }
 
     private Retry everySecond() {
-        return simulated(Retry.withDelays(failures -> Duration.ofSeconds(1)));
+        return simulated(Retry.withDelays((failure, failures) -> Duration.ofSeconds(1)));
     }
 
     private int attemptsOf(Retry retry, int exit) {

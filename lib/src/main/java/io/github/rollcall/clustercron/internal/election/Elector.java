@@ -53,7 +53,7 @@ public final class Elector {
     public ElectionResult elect(InstanceIdentity self, Duration retryFor) {
         long giveUpAt = shutdown.nanoTime() + retryFor.toNanos();
         AtomicReference<@Nullable ElectionResult> latest = new AtomicReference<>();
-        Retry retry = Retry.withDelays(RETRY::delay)
+        Retry retry = Retry.withDelays((failure, failures) -> RETRY.delay(failures))
                 .when(failure -> failure.exit() == ExitCode.TEMPORARY)
                 .within(retryFor)
                 // No wait ends after the deadline.

@@ -7,17 +7,19 @@ import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.StartupPatience;
+import io.github.rollcall.tool.internal.Retry;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Repeats an attempt. Transient failures are retried for {@code --wait}. Refusals, and resources that may appear shortly after
- * boot, are retried for {@code --startup-patience}; the latter have a {@link NoSuchElementException} as their cause.
+ * Tells {@link Retry} how long one task of a node waits. Transient failures are retried for {@code --wait}. Refusals, and resources
+ * that may appear shortly after boot, are retried for {@code --startup-patience}; the latter have a {@link NoSuchElementException}
+ * as their cause. Not thread-safe.
  */
 @NullMarked
-final class Retries {
+final class WaitPolicy {
     /** The longest pause must be shorter than the time for which a founder publishes its decision; see {@link Bootstrap}. */
     private static final RetryPolicies BACKOFF = new RetryPolicies(Duration.ofMillis(300), Duration.ofSeconds(2));
     /** The pause while instances boot. AWS responses are cached, so only the peers are probed this often. */
@@ -29,8 +31,11 @@ final class Retries {
     private final StartupPatience startup;
     private final DecisionLog log;
     private final Shutdown shutdown;
+    private final OutageLog outage = new OutageLog(Log.of(EtcdClusterService.TOOL));
+    private long attemptBegun;
+    private int faults;
 
-    Retries(Duration wait, StartupPatience startup, DecisionLog log, Shutdown shutdown) {
+    WaitPolicy(Duration wait, StartupPatience startup, DecisionLog log, Shutdown shutdown) {
         this.wait = wait;
         this.startup = startup;
         this.log = log;
@@ -43,32 +48,28 @@ final class Retries {
      * @param uncounted returns the time so far that was spent working instead of waiting
      */
     <T> T untilDone(Supplier<T> attempt, Supplier<Duration> uncounted) {
-        OutageLog outage = new OutageLog(Log.of(EtcdClusterService.TOOL));
         long begun = shutdown.nanoTime();
-        int faults = 0;
-        while (true) {
-            long attemptBegun = shutdown.nanoTime();
-            try {
-                T result = attempt.get();
-                outage.recovered();
-                return result;
-            } catch (RollcallException failure) {
-                Duration elapsed = Duration.ofNanos(shutdown.nanoTime() - begun).minus(uncounted.get());
-                if (!isRetried(failure, elapsed)) {
-                    throw failure;
-                }
-                Duration pause = pollAfter(shutdown.nanoTime() - attemptBegun);
-                if (!(failure.getCause() instanceof ExpectedWait)) {
-                    // The outage log shows only the first of several transient failures.
-                    log.report("waiting", failure.getMessage());
-                    outage.failed(failure, "retrying");
-                    pause = BACKOFF.delay(++faults);
-                }
-                if (!shutdown.sleepUnlessStopped(pause)) {
-                    throw failure;
-                }
-            }
+        T result = Retry.withDelays((failure, failures) -> pauseAfter(failure))
+                .when(failure -> isRetried(
+                        failure, Duration.ofNanos(shutdown.nanoTime() - begun).minus(uncounted.get())))
+                .until(shutdown)
+                .get(() -> {
+                    attemptBegun = shutdown.nanoTime();
+                    return attempt.get();
+                });
+        outage.recovered();
+        return result;
+    }
+
+    /** An expected wait is polled. Any other failure is logged, and backs off. */
+    private Duration pauseAfter(RollcallException failure) {
+        if (failure.getCause() instanceof ExpectedWait) {
+            return pollAfter(shutdown.nanoTime() - attemptBegun);
         }
+        // The outage log shows only the first of several transient failures.
+        log.report("waiting", failure.getMessage());
+        outage.failed(failure, "retrying");
+        return BACKOFF.delay(++faults);
     }
 
     /** Pauses as long as the attempt took, so that the nodes of a large group do not spend all their time probing each other. */

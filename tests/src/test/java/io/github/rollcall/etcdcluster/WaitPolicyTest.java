@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How long is tried what may pass, and what only IAM, Auto Scaling or the disk's mount may yet learn of. */
-class RetriesTest {
+class WaitPolicyTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final StartupPatience AT_BOOT = new StartupPatience();
     private final RollcallException unreachable = new RollcallException(ExitCode.UNAVAILABLE, "AWS is away");
@@ -161,12 +161,12 @@ class RetriesTest {
             return "restored";
         };
 
-        assertThat(new Retries(WAIT, AT_BOOT, log, shutdown).untilDone(attempt, () -> restore))
+        assertThat(new WaitPolicy(WAIT, AT_BOOT, log, shutdown).untilDone(attempt, () -> restore))
                 .isEqualTo("restored");
     }
 
     private <T> T untilDone(StartupPatience startup, Supplier<T> attempt) {
-        return new Retries(WAIT, startup, log, shutdown).untilDone(attempt, () -> Duration.ZERO);
+        return new WaitPolicy(WAIT, startup, log, shutdown).untilDone(attempt, () -> Duration.ZERO);
     }
 
     private RollcallException fails(StartupPatience startup, RollcallException failure) {
