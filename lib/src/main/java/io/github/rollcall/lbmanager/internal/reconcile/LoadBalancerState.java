@@ -3,18 +3,13 @@ package io.github.rollcall.lbmanager.internal.reconcile;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.DesiredMembers;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
-import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Management;
-import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot.Reliability;
 import io.github.rollcall.loadbalancer.Member;
-import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,8 +42,8 @@ public final class LoadBalancerState {
     private Observation observation = new Observation.Unread();
     private long lastTicket;
     private long observedAt;
-    private Management management = Management.UNMANAGED;
-    private Set<Member> owned = Set.of();
+    private ReadLag lag = ReadLag.NONE;
+    private Ownership ownership = Ownership.NONE;
     private ChangePlan plan = LoadBalancerSnapshot.NO_PLAN;
     private Refusals refusals = Refusals.NONE;
     private Optional<SwitchOver> switchOver = Optional.empty();
@@ -58,20 +53,8 @@ public final class LoadBalancerState {
     private long failures;
     private Progress progress = Progress.OUTDATED;
 
-    /** A read that begins before this time may not show the latest change. */
-    private Instant reliableFrom = Instant.MIN;
-
-    /** The observation may lack a change, and no read has begun since {@link #reliableFrom}. */
-    private boolean isProvisional;
-
-    /** The next step waits for a reliable read. */
-    private boolean awaitsReliableRead;
-
     /** A change has been sent, and AWS has not confirmed it. */
     private boolean isChanging;
-
-    /** A change of the record has been sent, and etcd has not confirmed it. */
-    private boolean isRecordInDoubt;
 
     public LoadBalancerState(LoadBalancerId id, InstantSource clock) {
         this.id = id;
@@ -92,9 +75,9 @@ public final class LoadBalancerState {
         return new LoadBalancerSnapshot(
                 id,
                 observation,
-                reliability(),
-                management,
-                owned,
+                lag.reliability(),
+                ownership.management(),
+                ownership.owned(),
                 plan,
                 refusals,
                 switchOver,
@@ -103,13 +86,6 @@ public final class LoadBalancerState {
                 retryAt,
                 changes,
                 failures);
-    }
-
-    private Reliability reliability() {
-        if (!isProvisional) {
-            return Reliability.RELIABLE;
-        }
-        return awaitsReliableRead ? Reliability.AWAITED : Reliability.PROVISIONAL;
     }
 
     /** Returns true unless the last reconciliation left nothing to do and AWS has shown no difference since. */
@@ -138,8 +114,9 @@ public final class LoadBalancerState {
         }
         observedAt = ticket.number();
         if (result instanceof Observation.Members) {
-            boolean mayLag = ticket.startedAt().isBefore(reliableFrom);
-            isProvisional = mayLag && (isProvisional || !result.equals(observation));
+            lag = result.equals(observation)
+                    ? lag.afterSameRead(ticket.startedAt())
+                    : lag.afterDifferentRead(ticket.startedAt());
         }
         if (!result.equals(observation)) {
             observation = result;
@@ -152,11 +129,9 @@ public final class LoadBalancerState {
 
     /** Records that the next step needs a reliable read, and returns the time until one is possible. */
     synchronized Duration awaitReliableRead() {
-        awaitsReliableRead = true;
         Instant now = clock.instant();
-        // A clock that was set back must not prolong the wait.
-        reliableFrom = Collections.min(List.of(reliableFrom, now.plus(TrafficRule.VISIBLE_WITHIN)));
-        return now.isBefore(reliableFrom) ? Duration.between(now, reliableFrom) : Duration.ZERO;
+        lag = lag.awaited(now);
+        return lag.remaining(now);
     }
 
     synchronized void readFailed() {
@@ -178,62 +153,49 @@ public final class LoadBalancerState {
      * @param record the owned members from etcd's record, or empty if the load balancer is not managed
      */
     synchronized void takenOver(Optional<Set<Member>> record) {
-        management = record.isPresent() ? Management.MANAGED : Management.UNMANAGED;
-        owned = record.orElse(Set.of());
-        isRecordInDoubt = false;
+        ownership = record.map(Ownership::of).orElse(Ownership.NONE);
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
         assume(new Observation.Unread());
         if (record.isPresent()) {
-            mayHaveChanged();
+            lag = lag.afterPossibleChange(clock.instant());
         }
     }
 
-    private void mayHaveChanged() {
-        reliableFrom = clock.instant().plus(TrafficRule.VISIBLE_WITHIN);
-        isProvisional = true;
-    }
-
-    /** The record is about to be changed or deleted. If that fails, etcd may still have applied it. */
     synchronized void recordChangeStarted() {
-        isRecordInDoubt = true;
+        ownership = ownership.inDoubt();
     }
 
     /** Returns true if etcd's record may differ from the one in the snapshot. */
     synchronized boolean isRecordInDoubt() {
-        return isRecordInDoubt;
+        return ownership.isInDoubt();
     }
 
     /** etcd now has a record of the load balancer with these owned members. */
     synchronized void recorded(Set<Member> members) {
-        management = management == Management.UNMANAGED ? Management.MANAGED : management;
-        owned = Set.copyOf(members);
-        isRecordInDoubt = false;
+        ownership = ownership.recorded(members);
     }
 
     /** A step begins. This must precede reading the keys and the snapshot for that step. */
     public synchronized void stepStarted() {
-        awaitsReliableRead = false;
+        lag = lag.atNextStep();
         progress = Progress.CURRENT;
     }
 
     synchronized void keysRead(DesiredMembers desired) {
-        if (management == Management.CONFIRMED_WITHOUT_KEYS
-                && !desired.members().isEmpty()) {
-            management = Management.MANAGED;
+        if (!desired.members().isEmpty()) {
+            ownership = ownership.withKeys();
         }
     }
 
     /** A read that began after the last key was deleted has finished. */
     synchronized void confirmedWithoutKeys(Ticket ticket, Observation result) {
-        management = management == Management.MANAGED ? Management.CONFIRMED_WITHOUT_KEYS : management;
+        ownership = ownership.confirmedWithoutKeys();
         readFinished(ticket, result);
     }
 
     synchronized void released(String reason) {
-        management = Management.UNMANAGED;
-        owned = Set.of();
-        isRecordInDoubt = false;
+        ownership = Ownership.NONE;
         log.info("no longer managed: " + reason);
     }
 
@@ -248,7 +210,7 @@ public final class LoadBalancerState {
     public synchronized void changed(Observation.Members result) {
         assume(result);
         isChanging = false;
-        reliableFrom = clock.instant().plus(TrafficRule.VISIBLE_WITHIN);
+        lag = lag.afterKnownChange(clock.instant());
         outage.recovered();
         lastSuccess = clock.instant();
     }
@@ -298,7 +260,7 @@ public final class LoadBalancerState {
         if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {
             lastSuccess = clock.instant();
             if (progress == Progress.CURRENT
-                    && !awaitsReliableRead
+                    && !lag.isAwaited()
                     && !desired.members().isEmpty()
                     && desired.stale().isEmpty()) {
                 progress = Progress.IN_SYNC;
@@ -325,7 +287,7 @@ public final class LoadBalancerState {
         assume(new Observation.Unread());
         if (isChanging) {
             isChanging = false;
-            mayHaveChanged();
+            lag = lag.afterPossibleChange(clock.instant());
         }
         outage.failed(cause);
         return outage.failures();
