@@ -3,6 +3,7 @@ package io.github.rollcall.process;
 import io.github.rollcall.tool.CallerEnvironment;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.SearchPath;
 import io.github.rollcall.tool.internal.StateFolders;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * A command that runs under a tool, with its standard streams, and ends with the exit codes of a shell. Thread-safe.
@@ -64,13 +64,9 @@ public record ChildProcess(Process process, boolean ownGroup) {
 
     /** Looks the command up as execvp(3) will, for a command that is on its way cannot report it any more. */
     private static void check(String name) {
-        String path = System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
-        Stream<String> folders = name.contains("/") ? Stream.of("") : Stream.of(path.split(":", -1));
         List<Path> found;
         try {
-            found = folders.map(folder -> Path.of(folder, name))
-                    .filter(Files::exists)
-                    .toList();
+            found = SearchPath.of(System.getenv()).candidates(name);
         } catch (InvalidPathException notOfTheLocale) {
             // A folder of PATH, in which Java cannot look it up.
             return;
@@ -78,7 +74,7 @@ public record ChildProcess(Process process, boolean ownGroup) {
         if (found.isEmpty()) {
             throw new RollcallException(NOT_FOUND, "cannot start '" + name + "': no such command");
         }
-        if (found.stream().noneMatch(file -> Files.isExecutable(file) && !Files.isDirectory(file))) {
+        if (found.stream().noneMatch(SearchPath::isExecutable)) {
             throw new RollcallException(NOT_EXECUTABLE, "cannot start '" + name + "': not executable");
         }
     }

@@ -2,11 +2,10 @@ package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
-import java.nio.file.Files;
+import io.github.rollcall.tool.internal.SearchPath;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks that a command could be started, without running it. */
@@ -16,13 +15,9 @@ public final class CommandCheck {
 
     /** Looks up a program as execvp(3) does, for the user who runs the check. */
     public static Finding executable(String name) {
-        String path = System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
-        Stream<String> folders = name.contains("/") ? Stream.of("") : Stream.of(path.split(":", -1));
         List<Path> found;
         try {
-            found = folders.map(folder -> Path.of(folder, name))
-                    .filter(Files::exists)
-                    .toList();
+            found = SearchPath.of(System.getenv()).candidates(name);
         } catch (InvalidPathException e) {
             return Finding.notChecked("the name or PATH is not valid in this locale");
         }
@@ -33,7 +28,7 @@ public final class CommandCheck {
                     "install it, or give its absolute path");
         }
         return found.stream()
-                .filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
+                .filter(SearchPath::isExecutable)
                 .findFirst()
                 .map(file -> Finding.ok(file + " is executable"))
                 .orElseGet(() -> Finding.failed(

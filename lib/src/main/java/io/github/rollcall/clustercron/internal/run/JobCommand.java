@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron.internal.run;
 
 import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.internal.SearchPath;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

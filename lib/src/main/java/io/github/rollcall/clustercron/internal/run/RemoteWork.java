@@ -1,6 +1,7 @@
 package io.github.rollcall.clustercron.internal.run;
 
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.internal.SearchPath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

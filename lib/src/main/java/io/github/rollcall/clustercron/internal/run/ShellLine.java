@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.internal.run;
 
+import io.github.rollcall.tool.internal.SearchPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

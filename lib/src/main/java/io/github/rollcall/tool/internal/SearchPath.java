@@ -1,4 +1,4 @@
-package io.github.rollcall.clustercron.internal.run;
+package io.github.rollcall.tool.internal;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The folders in which programs are looked up.
+ * Looks up programs as execvp(3) does, for a run and for its check.
  *
  * @param value the value of PATH
  */
