@@ -58,6 +58,26 @@ class PagesTest {
                 .isTrue());
     }
 
+    @Test
+    void everyClassThatTheArchitectureNamesExists() throws IOException {
+        List<String> sources = new ArrayList<>();
+        for (String folder : List.of("lib/src/main/java", "tests/src")) {
+            try (Stream<Path> files = Files.walk(ToolRunner.root().resolve(folder))) {
+                files.forEach(file -> sources.add(file.getFileName().toString()));
+            }
+        }
+        List<String> named = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)[`.]")
+                .matcher(Files.readString(ToolRunner.root().resolve("docs/architecture.md")))
+                .results()
+                .map(name -> name.group(1) + ".java")
+                .toList();
+
+        assertThat(named)
+                .isNotEmpty()
+                .filteredOn(name -> !sources.contains(name))
+                .isEmpty();
+    }
+
     private static boolean exists(Path page, String target) throws IOException {
         String[] parts = target.split("#", 2);
         Path file = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
