@@ -12,6 +12,7 @@ import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.ReconcileQueue;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Threads;
+import io.github.rollcall.tool.internal.Timeline;
 import io.grpc.MethodDescriptor;
 import java.net.PasswordAuthentication;
 import java.net.URI;
@@ -46,16 +47,29 @@ public final class EtcdConnection implements AutoCloseable {
     private volatile boolean closed;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
     /** Keys that have work to do, all in one lane. An Error is its thread's, and ends the process. */
-    final ReconcileQueue<LeasedKeys> leases = new ReconcileQueue<>(
-            LEASE_WORKERS,
-            keys -> "",
-            keys -> closed ? Optional.empty() : keys.reconcile(),
-            new Threads(EtcdConnection::uncaught));
+    final ReconcileQueue<LeasedKeys> leases;
+    /** The clock by which the leases of this connection age. The deadlines of requests use real time. */
+    final Timeline timeline;
 
     /** @param requireLeader whether a member without a leader refuses, so that another is asked, or answers what it knows by itself */
     EtcdConnection(
             List<URI> urls, PemFiles tls, PasswordAuthentication login, Duration timeout, boolean requireLeader) {
+        this(urls, tls, login, timeout, requireLeader, Timeline.system(), new Threads(EtcdConnection::uncaught));
+    }
+
+    /** Creates a connection whose leases use the given clock, and are renewed by the given scheduler. */
+    EtcdConnection(
+            List<URI> urls,
+            PemFiles tls,
+            PasswordAuthentication login,
+            Duration timeout,
+            boolean requireLeader,
+            Timeline timeline,
+            ReconcileQueue.Scheduler scheduler) {
         this.timeout = timeout;
+        this.timeline = timeline;
+        this.leases = new ReconcileQueue<>(
+                LEASE_WORKERS, keys -> "", keys -> closed ? Optional.empty() : keys.reconcile(), scheduler);
         if (urls.stream().anyMatch(url -> url.getScheme().equals("https"))) {
             // What is wrong with the files is told at once.
             tls.grpcContext();

@@ -8,7 +8,6 @@ import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +34,9 @@ public final class LeaderElection {
 
     private volatile String leader = "";
     private volatile boolean over;
+    /** The result of the last step. Only the thread that campaigns uses it. */
+    private boolean leads;
+
     private volatile LongConsumer listener = term -> {};
     /** Keeps the calls of the listener in the order of the changes. */
     private final Object termLock = new Object();
@@ -69,40 +71,44 @@ public final class LeaderElection {
 
     /** Campaigns, leads, and campaigns again, until {@link #resign} or an interrupt. */
     public void run() {
-        boolean leads = false;
         while (!over) {
-            // Also as leader: after a call to a silent member of etcd's the next one, to another, is to be in time.
-            Duration pause = min(List.of(Duration.ofSeconds(1), ttl.dividedBy(10)));
-            try {
-                if (leads) {
-                    renew();
-                } else {
-                    campaign();
-                }
-                outage.recovered();
-            } catch (RollcallException f) {
-                outage.failed(f);
-                if (!leads) {
-                    // Where only the answer was lost the key is ours, and keeps the others out.
-                    revoke();
-                    pause = RetryPolicies.SERVICE.delay(outage.failures());
-                }
-            }
-            if (!leads && isLeaseValid()) {
-                leads = true;
-                log.info("elected as the leader", "who", who);
-            } else if (leads && !isLeaseValid()) {
-                leads = false;
-                log.warn("lost leadership");
-                setTerm(0);
-                revoke();
-                // The others first: this one may have stepped down.
-                pause = ttl.dividedBy(3);
-            }
-            sleep(pause);
+            sleep(step());
         }
         setTerm(0);
         revoke();
+    }
+
+    /** Campaigns or renews the lease once, and returns the time until the next step. */
+    Duration step() {
+        // Also as leader: after a call to a silent member of etcd's the next one, to another, is to be in time.
+        Duration pause = min(List.of(Duration.ofSeconds(1), ttl.dividedBy(10)));
+        try {
+            if (leads) {
+                renew();
+            } else {
+                campaign();
+            }
+            outage.recovered();
+        } catch (RollcallException f) {
+            outage.failed(f);
+            if (!leads) {
+                // Where only the answer was lost the key is ours, and keeps the others out.
+                revoke();
+                pause = RetryPolicies.SERVICE.delay(outage.failures());
+            }
+        }
+        if (!leads && isLeaseValid()) {
+            leads = true;
+            log.info("elected as the leader", "who", who);
+        } else if (leads && !isLeaseValid()) {
+            leads = false;
+            log.warn("lost leadership");
+            setTerm(0);
+            revoke();
+            // The others first: this one may have stepped down.
+            pause = ttl.dividedBy(3);
+        }
+        return pause;
     }
 
     /** Whether this copy leads, as far as it knows without asking. */
@@ -171,7 +177,7 @@ public final class LeaderElection {
         }
         Lease ours = Lease.grant(etcd, ttl);
         lease = ours;
-        String us = who + " since " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        String us = who + " since " + etcd.timeline.instant().truncatedTo(ChronoUnit.SECONDS);
         EtcdTransaction.Result result =
                 etcd.transaction().ifAbsent(key).put(key, us, ours.id()).commit();
         if (result.succeeded()) {

@@ -4,7 +4,6 @@ import io.etcd.jetcd.lease.LeaseGrantResponse;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 
 /**
  * A lease of etcd's: what hangs on it goes when it ends. It counts as lost when etcd says so, or when the last renewal that
@@ -16,17 +15,15 @@ import java.util.function.LongSupplier;
  */
 public final class Lease {
     private final EtcdConnection etcd;
-    private final LongSupplier nanoTime;
     private final long id;
     private volatile Duration ttl;
-    /** When the last renewal that was answered was sent, by {@code nanoTime}. */
+    /** When the last renewal that was answered was sent, by {@code nanoTime()}. */
     private volatile long renewed;
 
     private volatile boolean isEnded;
 
-    private Lease(EtcdConnection etcd, LongSupplier nanoTime, long id, Duration ttl, long renewed) {
+    private Lease(EtcdConnection etcd, long id, Duration ttl, long renewed) {
         this.etcd = etcd;
-        this.nanoTime = nanoTime;
         this.id = id;
         this.ttl = ttl;
         this.renewed = renewed;
@@ -34,14 +31,10 @@ public final class Lease {
 
     /** A new lease. @param ttl in whole seconds, rounded up; etcd may make it longer */
     public static Lease grant(EtcdConnection etcd, Duration ttl) {
-        return grant(etcd, ttl, System::nanoTime);
-    }
-
-    static Lease grant(EtcdConnection etcd, Duration ttl, LongSupplier nanoTime) {
         long seconds = Math.max(1, (ttl.toMillis() + 999) / 1_000);
-        long sent = nanoTime.getAsLong();
+        long sent = etcd.timeline.nanoTime();
         LeaseGrantResponse granted = etcd.ask(c -> c.getLeaseClient().grant(seconds));
-        return new Lease(etcd, nanoTime, granted.getID(), Duration.ofSeconds(granted.getTTL()), sent);
+        return new Lease(etcd, granted.getID(), Duration.ofSeconds(granted.getTTL()), sent);
     }
 
     /** Its id, never 0. */
@@ -56,12 +49,12 @@ public final class Lease {
 
     /** How long ago the last renewal that was answered was sent. */
     Duration sinceRenewal() {
-        return Duration.ofNanos(nanoTime.getAsLong() - renewed);
+        return etcd.timeline.since(renewed);
     }
 
     /** Has it live for its TTL from now on; one that is over stays so. */
     public void renew() {
-        long sent = nanoTime.getAsLong();
+        long sent = etcd.timeline.nanoTime();
         try {
             long seconds = etcd.ask(c -> c.getLeaseClient().keepAliveOnce(id)).getTTL();
             if (seconds <= 0) {

@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -220,9 +219,9 @@ public final class LeasedKeys {
             return Optional.empty();
         }
         // Not exactly: what was begun together is not to be repeated together indefinitely.
-        int percent = ThreadLocalRandom.current().nextInt(80, 101);
+        int percent = 80 + (int) (21 * etcd.timeline.random());
         Duration pause = failures > 0
-                ? Duration.between(Instant.now(), retryAt)
+                ? Duration.between(etcd.timeline.instant(), retryAt)
                 : lookEvery.multipliedBy(percent).dividedBy(100).minus(lease.sinceRenewal());
         // Never at once again: a condition that was not thought of must not make a busy loop.
         return Optional.of(max(List.of(pause, Duration.ofMillis(1))));
@@ -243,7 +242,7 @@ public final class LeasedKeys {
         // That is an answer: the keys are not to wait as long as for an etcd that is silent.
         failures = isLost ? 1 : failures + 1;
         // At the end there is little time.
-        retryAt = Instant.now().plus(retry.delay(closed ? 1 : failures));
+        retryAt = etcd.timeline.instant().plus(retry.delay(closed ? 1 : failures));
         if (isLost) {
             losses.incrementAndGet();
             log.info("lease lost, getting a new one", "id", Long.toHexString(id()), "cause", failure.getMessage());

@@ -27,6 +27,7 @@ import io.github.rollcall.clustercron.internal.stores.S3StoreSettings;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.MemoryEtcd;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;

@@ -12,7 +12,6 @@ import io.github.rollcall.tool.RollcallException;
 import io.grpc.Status;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,21 +23,6 @@ class LeaseTest extends EtcdScene {
 
     private final EtcdServer server = etcd();
     private final EtcdConnection etcd = connect(server.url());
-
-    @Test
-    void isLostAfterTwoThirdsOfItsTtlInSilence() {
-        AtomicLong now = new AtomicLong(-5);
-        Lease lease = Lease.grant(etcd, TTL, now::get);
-
-        now.addAndGet(Duration.ofMillis(3_900).toNanos());
-        assertThat(lease.isValid()).isTrue();
-        lease.renew();
-        now.addAndGet(Duration.ofMillis(3_900).toNanos());
-        assertThat(lease.isValid()).isTrue();
-        now.addAndGet(Duration.ofMillis(200).toNanos());
-
-        assertThat(lease.isValid()).isFalse();
-    }
 
     @Test
     void isLostWhenEtcdSaysSo() {

@@ -4,11 +4,11 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.etcd.Lease;
-import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -41,8 +41,11 @@ public final class LeasedLock {
     private final String key;
     private final String holder;
     private final Duration ttl;
+    private final Timeline timeline;
     private @Nullable Lease lease;
-    private @Nullable Shutdown renewals;
+    /** Completing this stops the renewals. */
+    private @Nullable CompletableFuture<Boolean> renewals;
+
     private volatile @Nullable Hold hold;
 
     /**
@@ -51,6 +54,12 @@ public final class LeasedLock {
      * @param holder the key's value. A key with the same value counts as this process's own, so the value must be unique.
      */
     public LeasedLock(EtcdConnection etcd, String key, String holder, Duration ttl) {
+        this(etcd, key, holder, ttl, Timeline.system());
+    }
+
+    /** Creates a lock whose background renewals run on the given timeline. */
+    public LeasedLock(EtcdConnection etcd, String key, String holder, Duration ttl, Timeline timeline) {
+        this.timeline = timeline;
         this.etcd = etcd;
         this.key = key;
         this.holder = holder;
@@ -120,20 +129,20 @@ public final class LeasedLock {
      */
     public synchronized void keepRenewed(Consumer<Outcome> listener) {
         stopRenewing();
-        Shutdown stopped = Shutdown.byCode();
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         renewals = stopped;
-        Runnable loop = () -> {
-            while (stopped.sleepUnlessStopped(ttl.dividedBy(RENEWALS_PER_TTL))) {
+        timeline.start("renewal", () -> {
+            while (!stopped.isDone()) {
+                timeline.await(ttl.dividedBy(RENEWALS_PER_TTL), stopped);
                 renewUnless(stopped, listener);
             }
-        };
-        new DaemonThreads("renewal").newThread(loop).start();
+        });
     }
 
     /** Stops the renewals, and waits for a renewal that is in progress. The key remains until its lease expires. */
     public synchronized void stopRenewing() {
         if (renewals != null) {
-            renewals.request("stopped");
+            renewals.complete(true);
             renewals = null;
         }
     }
@@ -148,8 +157,8 @@ public final class LeasedLock {
         }
     }
 
-    private synchronized void renewUnless(Shutdown stopped, Consumer<Outcome> listener) {
-        if (stopped.isRequested()) {
+    private synchronized void renewUnless(CompletableFuture<Boolean> stopped, Consumer<Outcome> listener) {
+        if (stopped.isDone()) {
             return;
         }
         Outcome outcome;

@@ -1,4 +1,4 @@
-package io.github.rollcall.clustercron;
+package io.github.rollcall.harness;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -23,6 +23,7 @@ import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -30,17 +31,30 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** The part of etcd's API that the job store uses, in this process. Leases expire by the given clock. */
-final class MemoryEtcd implements AutoCloseable {
+/**
+ * etcd's keys and leases, in this process. Leases expire by the given clock. Faults name a method as gRPC does, such as {@code Txn} or
+ * {@code LeaseKeepAlive}. Thread-safe.
+ */
+public final class MemoryEtcd implements AutoCloseable {
+    /** The failure of a request that may or may not have been applied. */
+    public static final Status TIMED_OUT = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
+
+    private static final int MOST_OPERATIONS = 128;
+
     private record Grant(long seconds, long expiresAt) {}
 
     private final NavigableMap<ByteString, KeyValue> keys =
@@ -51,8 +65,13 @@ final class MemoryEtcd implements AutoCloseable {
     private final Server server;
     private long revision = 1;
     private long lastLease;
+    private final List<String> requests = new ArrayList<>();
+    private final Map<String, Status> refusals = new ConcurrentHashMap<>();
+    private final Map<String, Status> refusedKeys = new ConcurrentHashMap<>();
+    private final Map<String, Runnable> afterNext = new ConcurrentHashMap<>();
 
-    MemoryEtcd(LongSupplier nanoTime, BooleanSupplier isDown) throws IOException {
+    /** Starts an empty etcd on a loopback port. It has no leader while {@code isDown} is true. */
+    public MemoryEtcd(LongSupplier nanoTime, BooleanSupplier isDown) throws IOException {
         this.nanoTime = nanoTime;
         this.isDown = isDown;
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -69,8 +88,78 @@ final class MemoryEtcd implements AutoCloseable {
                 .start();
     }
 
-    URI url() {
+    /** Returns the client URL. */
+    public URI url() {
         return URI.create("http://127.0.0.1:" + server.getPort());
+    }
+
+    /** Refuses every request of a method, until {@link #recover}. */
+    public void refuse(String method, Status status) {
+        refusals.put(method, status);
+    }
+
+    /** Refuses every transaction that would put this key, until {@link #recover}. */
+    public void refuseKey(String key, Status status) {
+        refusedKeys.put(key, status);
+    }
+
+    /** Ends all refusals. */
+    public void recover() {
+        refusals.clear();
+        refusedKeys.clear();
+    }
+
+    /** Runs an action once, after the next request of a method has been applied and before its response is sent. */
+    public void afterNext(String method, Runnable action) {
+        afterNext.put(method, action);
+    }
+
+    /** Applies the next request of a method, and reports a timeout to the client. */
+    public void loseResponse(String method) {
+        afterNext(method, () -> {
+            throw TIMED_OUT.asRuntimeException();
+        });
+    }
+
+    /** Returns the method of each request so far. */
+    public synchronized List<String> requests() {
+        return List.copyOf(requests);
+    }
+
+    /** Returns all keys with their values. */
+    public synchronized Map<String, String> content() {
+        expire();
+        Map<String, String> content = new TreeMap<>();
+        keys.forEach(
+                (key, entry) -> content.put(key.toStringUtf8(), entry.getValue().toStringUtf8()));
+        return content;
+    }
+
+    /** Returns the IDs of the leases that have neither expired nor been revoked. */
+    public synchronized Set<Long> leases() {
+        expire();
+        return Set.copyOf(leases.keySet());
+    }
+
+    /** Ends all leases, as if they had expired. */
+    public synchronized void loseLeases() {
+        leases.clear();
+    }
+
+    /** Puts a key without a lease, as another client would. */
+    public synchronized void write(String key, String value) {
+        expire();
+        revision++;
+        put(PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .build());
+    }
+
+    /** Deletes a key, as another client would. */
+    public synchronized void delete(String key) {
+        revision++;
+        keys.remove(ByteString.copyFromUtf8(key));
     }
 
     @Override
@@ -88,8 +177,12 @@ final class MemoryEtcd implements AutoCloseable {
                             .withDescription("etcdserver: no leader")
                             .asException());
                 } else {
-                    responses.onNext(afterExpiry(handler, request));
-                    responses.onCompleted();
+                    try {
+                        responses.onNext(respond(method.getBareMethodName(), handler, request));
+                        responses.onCompleted();
+                    } catch (StatusRuntimeException refusal) {
+                        responses.onError(refusal);
+                    }
                 }
             }
 
@@ -102,10 +195,20 @@ final class MemoryEtcd implements AutoCloseable {
         return ServerMethodDefinition.create(method, ServerCalls.asyncBidiStreamingCall(stream));
     }
 
-    private synchronized <Q, A> A afterExpiry(Function<Q, A> handler, Q request) {
+    private synchronized <Q, A> A respond(String method, Function<Q, A> handler, Q request) {
+        requests.add(method);
+        if (refusals.containsKey(method)) {
+            throw refusals.get(method).asRuntimeException();
+        }
+        expire();
+        A response = handler.apply(request);
+        Optional.ofNullable(afterNext.remove(method)).ifPresent(Runnable::run);
+        return response;
+    }
+
+    private void expire() {
         leases.values().removeIf(lease -> lease.expiresAt() <= nanoTime.getAsLong());
         keys.values().removeIf(entry -> entry.getLease() != 0 && !leases.containsKey(entry.getLease()));
-        return handler.apply(request);
     }
 
     private ResponseHeader header() {
@@ -129,6 +232,14 @@ final class MemoryEtcd implements AutoCloseable {
 
     private TxnResponse transaction(TxnRequest request) {
         boolean holds = request.getCompareList().stream().allMatch(this::holds);
+        if (request.getSuccessCount() > MOST_OPERATIONS) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("etcdserver: too many operations in txn request")
+                    .asRuntimeException();
+        }
+        if (holds) {
+            request.getSuccessList().forEach(operation -> check(operation.getRequestPut()));
+        }
         revision++;
         TxnResponse.Builder response =
                 TxnResponse.newBuilder().setHeader(header()).setSucceeded(holds);
@@ -150,7 +261,23 @@ final class MemoryEtcd implements AutoCloseable {
         return response.build();
     }
 
-    /** The store compares only revisions, and only for equality. */
+    private void check(PutRequest put) {
+        Status refusal = refusedKeys.get(put.getKey().toStringUtf8());
+        if (refusal != null) {
+            throw refusal.asRuntimeException();
+        }
+        if (put.getLease() != 0 && !leases.containsKey(put.getLease())) {
+            throw noSuchLease();
+        }
+    }
+
+    private static StatusRuntimeException noSuchLease() {
+        return Status.NOT_FOUND
+                .withDescription("etcdserver: requested lease not found")
+                .asRuntimeException();
+    }
+
+    /** Rollcall compares only revisions, and only for equality. */
     private boolean holds(Compare comparison) {
         KeyValue entry = keys.getOrDefault(comparison.getKey(), KeyValue.getDefaultInstance());
         return comparison.getTarget() == Compare.CompareTarget.CREATE
@@ -191,7 +318,9 @@ final class MemoryEtcd implements AutoCloseable {
     }
 
     private LeaseRevokeResponse revoke(long id) {
-        leases.remove(id);
+        if (leases.remove(id) == null) {
+            throw noSuchLease();
+        }
         return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
     }
 
