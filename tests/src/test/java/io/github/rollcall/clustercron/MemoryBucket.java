@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 final class MemoryBucket implements AutoCloseable {
     static final String NAME = "jobs";
 
-    private record Stored(String content, String etag, Instant modified) {}
+    private record Stored(String content, String etag, Instant modified, Map<String, List<String>> metadata) {}
 
     private final NavigableMap<String, Stored> objects = new TreeMap<>();
     private final List<String> requests = new ArrayList<>();
@@ -46,6 +47,16 @@ final class MemoryBucket implements AutoCloseable {
         return List.copyOf(requests);
     }
 
+    /** Returns the keys that have a prefix. */
+    synchronized List<String> keys(String prefix) {
+        return List.copyOf(objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
+    }
+
+    /** Stores an object without metadata, as another program or an earlier version would. */
+    synchronized void put(String key, String content, Instant modified) {
+        objects.put(key, new Stored(content, "\"0\"", modified, Map.of()));
+    }
+
     @Override
     public void close() {
         server.stop(0);
@@ -66,7 +77,7 @@ final class MemoryBucket implements AutoCloseable {
                         exchange,
                         200,
                         listing(exchange.getRequestURI().getQuery().replaceFirst(".*prefix=([^&]*).*", "$1")));
-            } else if (stored == null && (method.equals("GET") || expected != null)) {
+            } else if (stored == null && (method.matches("GET|HEAD") || expected != null)) {
                 refuse(exchange, 404, "NoSuchKey");
             } else if (stored != null
                     && (exchange.getRequestHeaders().containsKey("If-None-Match")
@@ -76,14 +87,27 @@ final class MemoryBucket implements AutoCloseable {
                 objects.remove(key);
                 respond(exchange, 204, new byte[0]);
             } else if (method.equals("PUT")) {
-                objects.put(key, new Stored(new String(body, UTF_8), "\"" + requests.size() + "\"", clock.instant()));
+                objects.put(
+                        key,
+                        new Stored(
+                                new String(body, UTF_8),
+                                "\"" + requests.size() + "\"",
+                                clock.instant(),
+                                metadata(exchange)));
                 exchange.getResponseHeaders().set("ETag", objects.get(key).etag());
                 respond(exchange, 200, new byte[0]);
             } else {
                 exchange.getResponseHeaders().set("ETag", stored.etag());
+                exchange.getResponseHeaders().putAll(stored.metadata());
                 respond(exchange, 200, stored.content().getBytes(UTF_8));
             }
         }
+    }
+
+    private static Map<String, List<String>> metadata(HttpExchange exchange) {
+        return exchange.getRequestHeaders().entrySet().stream()
+                .filter(header -> header.getKey().startsWith("X-amz-meta-"))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private byte[] listing(String prefix) {
@@ -105,8 +129,9 @@ final class MemoryBucket implements AutoCloseable {
         exchange.getResponseHeaders().set("x-amz-request-id", "1");
         // On a connection that stays open, each response would wait 40 ms for a delayed acknowledgement.
         exchange.getResponseHeaders().set("Connection", "close");
-        exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-        if (body.length > 0) {
+        boolean hasBody = body.length > 0 && !exchange.getRequestMethod().equals("HEAD");
+        exchange.sendResponseHeaders(status, hasBody ? body.length : -1);
+        if (hasBody) {
             exchange.getResponseBody().write(body);
         }
     }

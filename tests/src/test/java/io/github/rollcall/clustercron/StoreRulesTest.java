@@ -32,6 +32,8 @@ import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +125,30 @@ class StoreRulesTest {
             run("i-late");
 
             assertThat(ran).containsExactly("i-winner");
+        }
+
+        Slot slot(String zone) {
+            return Slot.at(clock.instant(), JOB, SlotLength.parse("1d"), ZoneId.of(zone));
+        }
+
+        JobStore.Claim claim(String node, String zone) {
+            return store.claim(slot(zone), RunIdentity.create(JOB, node));
+        }
+
+        @ParameterizedTest
+        @CsvSource({"UTC", "Europe/Berlin"})
+        void aClaimCanBeRepeatedAndFreesOnlyItsOwnSlot(String zone) {
+            JobStore.Claim first = claim("i-1", zone);
+            JobStore.Claim second = claim("i-2", zone);
+            assertThat(first.take()).isEmpty();
+            assertThat(first.take()).as("after a lost response").isEmpty();
+            second.release();
+            assertThat(second.take()).get().asString().contains("i-1");
+            second.recordEnd(SUCCESS);
+            second.release();
+            assertThat(store.holderOf(slot(zone))).get().asString().contains("i-1");
+            first.release();
+            assertThat(store.holderOf(slot(zone))).isEmpty();
         }
 
         @Test
@@ -287,6 +313,27 @@ class StoreRulesTest {
         }
 
         @Test
+        void aZonedSlotExcludesNodesThatUseEitherOfItsKeys() {
+            Slot slot = slot("Europe/Berlin");
+            for (String key : List.of(slot.span().key(), "/clustercron/report/" + slot.name())) {
+                etcd.write(key, "another version");
+                assertThat(claim("i-1", "Europe/Berlin").take()).contains("another version");
+                etcd.delete(key);
+            }
+        }
+
+        @Test
+        void theResultIsNotedOnlyInAClaimThatStillExists() {
+            JobStore.Claim claim = claim("i-1", "UTC");
+            claim.take();
+            claim.recordEnd(SUCCESS);
+            assertThat(store.holderOf(slot("UTC"))).get().asString().contains("\"exit\"");
+            etcd.delete(slot("UTC").span().key());
+            claim.recordEnd(SUCCESS);
+            assertThat(store.holderOf(slot("UTC"))).isEmpty();
+        }
+
+        @Test
         void forgetKeepsAKeyThatIsNotARun() {
             run("i-1");
             connection
@@ -330,6 +377,88 @@ class StoreRulesTest {
         @AfterEach
         void close() {
             bucket.close();
+        }
+
+        private void putClaim(String key, long keepSeconds, Instant modified) {
+            String claim = "{'run':'a','instance':'i-9','pid':1,'started':'2020-01-01T00:00:00Z','keepSeconds':%d}";
+            bucket.put(key, claim.formatted(keepSeconds).replace('\'', '"'), modified);
+        }
+
+        /** The run's slot of one hour is retained for 14,430 seconds. Seven days are 604,800 seconds. */
+        @Test
+        void aRunDeletesOnlyClaimsThatHaveExpired() {
+            Map<String, List<Integer>> keepAndAge = Map.of(
+                    "report/2020-01-01Tdeleted", List.of(14_430, 14_431),
+                    "report/2020-01-01Tyoung", List.of(60, 14_430),
+                    "report/2020-01-01Tlonger-slot", List.of(20_000, 20_000),
+                    "report/notes", List.of(60, 999_999),
+                    "other/2020-01-01Tdeleted", List.of(60, 604_801),
+                    "other/2020-01-01Tyoung", List.of(60, 604_800));
+            keepAndAge.forEach((key, seconds) -> putClaim(
+                    "cron/slots/" + key, seconds.get(0), clock.instant().minusSeconds(seconds.get(1))));
+            putClaim("cron/slots/report/2020-01-01Tno-time", 60, Instant.EPOCH);
+            bucket.put(
+                    "cron/slots/report/2020-01-01Tforeign",
+                    "text",
+                    clock.instant().minusSeconds(999_999));
+            run("i-1");
+            assertThat(bucket.keys("cron/slots/")).hasSize(7).noneMatch(key -> key.endsWith("deleted"));
+        }
+
+        @Test
+        void aRunDeletes25ClaimsAtMostAndTheNextContinues() {
+            for (int i = 0; i < 26; i++) {
+                putClaim(
+                        "cron/slots/report/2020-01-01T" + i, 60, clock.instant().minusSeconds(99_999));
+            }
+            run("i-1");
+            assertThat(bucket.keys("cron/slots/report/2020")).hasSize(1);
+            time.sleep(ofMinutes(60));
+            run("i-1");
+            assertThat(bucket.keys("cron/slots/report/2020")).isEmpty();
+        }
+
+        /** Records a run that has output, and returns the key of the output. */
+        private String record(String job, Duration retention) {
+            RunIdentity run = RunIdentity.create(job, "i-1");
+            Recording recording = new Recording(new Expectation.Unchanged(), Optional.ofNullable(retention));
+            store.recorder(run, clock.instant(), Optional.empty(), recording)
+                    .recordEnd(new RunResult(0, 1, ZERO, "text"));
+            return "cron/output/" + job + "/" + run.run();
+        }
+
+        @Test
+        void aRunDeletesOnlyJobsThatHaveExpired() {
+            record("expired", Duration.ofDays(7));
+            List<String> kept = List.of(record("longer", Duration.ofDays(9)), record("named", null));
+            store.pause("expired", "{}");
+            time.sleep(Duration.ofDays(8));
+            run("i-1");
+            assertThat(bucket.keys("cron/output/")).isEqualTo(kept);
+            assertThat(bucket.keys("cron/jobs/expired/")).containsExactly("cron/jobs/expired/paused");
+        }
+
+        @Test
+        void forgetDeletesOnlyWhatClustercronWrote() {
+            record(JOB, null);
+            store.pause(JOB, "{}");
+            String outputs = "cron/output/report/";
+            bucket.put(
+                    "cron/jobs/report/status", "{\"firstRun\" damaged \"000000000000000a\" \"notes\"", clock.instant());
+            List.of("000000000000000a", "000000000000000b", "notes")
+                    .forEach(name -> bucket.put(outputs + name, "text", clock.instant()));
+            store.forget(JOB);
+            assertThat(bucket.keys("")).containsExactly(outputs + "000000000000000b", outputs + "notes");
+        }
+
+        @ParameterizedTest
+        @CsvSource({"status", "paused"})
+        void forgetDeletesNothingBesideAForeignObject(String name) {
+            record(JOB, null);
+            bucket.put("cron/jobs/report/" + name, "text", clock.instant());
+            List<String> before = bucket.keys("");
+            assertThatThrownBy(() -> store.forget(JOB)).hasMessageContaining("report/" + name);
+            assertThat(bucket.keys("")).isEqualTo(before);
         }
 
         @ParameterizedTest(name = "{0} s")

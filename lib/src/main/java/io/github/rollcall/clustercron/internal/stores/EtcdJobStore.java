@@ -13,6 +13,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ public final class EtcdJobStore implements JobStore {
 
     @Override
     public Lock lock(RunIdentity run) {
-        return new OverlapLock(etcd, run, TTL);
+        return new OverlapLock(etcd, run, TTL, Timeline.system());
     }
 
     @Override

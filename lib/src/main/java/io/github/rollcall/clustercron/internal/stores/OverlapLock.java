@@ -6,6 +6,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.internal.LeasedLock;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,9 +19,9 @@ final class OverlapLock implements JobStore.Lock {
     private final OutageLog outage = new OutageLog(log);
     private volatile boolean isLost;
 
-    OverlapLock(EtcdConnection etcd, RunIdentity run, Duration ttl) {
+    OverlapLock(EtcdConnection etcd, RunIdentity run, Duration ttl, Timeline timeline) {
         this.job = run.job();
-        this.key = new LeasedLock(etcd, JobKeys.of(job).lock(), run.toJson(), ttl);
+        this.key = new LeasedLock(etcd, JobKeys.of(job).lock(), run.toJson(), ttl, timeline);
     }
 
     @Override

@@ -57,4 +57,27 @@ class JobStateTest {
         assertThat(both.withEnd(ended("b", 0)).withEnd(ended("a", 3)).latest())
                 .isEqualTo(ended("a", 3).withoutOutput());
     }
+
+    @Test
+    void theHistoryKeepsTheNewest50RunsEachOnce() {
+        JobStatus status = JobStatus.before(run("0"));
+        for (int i = 0; i <= 50; i++) {
+            status = status.withStart(run("" + i)).withStart(run("" + i));
+        }
+        assertThat(status.runs()).hasSize(50).startsWith("1").endsWith("50");
+        assertThat(status.withEnd(ended("2", 0)).withoutEnd().map(RunRecord::run))
+                .hasSize(49)
+                .startsWith("1", "3");
+    }
+
+    @Test
+    void aFailureDoesNotCountAsTheLastSuccess() {
+        JobStatus failed = JobStatus.before(run("a")).withStart(run("a")).withEnd(ended("a", 3));
+        assertThat(failed.lastSuccess()).isNull();
+        assertThat(new Job("report", Optional.of(failed), false, Set.of()).exists())
+                .isTrue();
+        assertThat(new Job("report", Optional.empty(), true, Set.of()).exists()).isTrue();
+        assertThat(new Job("report", Optional.empty(), false, Set.of()).exists())
+                .isFalse();
+    }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,5 +44,27 @@ class SlotRunTest {
         assertThat(started.lastSlotRun()).isEqualTo(slot);
         assertThat(started.withSlot(slot, run.ended(RunResult.notStarted(127))).lastSlotRun())
                 .isNull();
+    }
+
+    @Test
+    void theEndOfAnOlderRunKeepsTheNoteOfANewerOne() {
+        SlotRun older = at("10T06:00:00", "1h");
+        SlotRun newer = at("10T07:00:00", "1h");
+        RunRecord run = new RunRecord("a", "i-1", older.started(), null);
+        assertThat(JobStatus.before(run)
+                        .withSlot(newer, run)
+                        .withSlot(older, run)
+                        .lastSlotRun())
+                .isEqualTo(newer);
+    }
+
+    /** The default name of a job depends on the canonical text, so another text would run the job twice during an upgrade. */
+    @ParameterizedTest
+    @CsvSource({"90m, PT1H30M, PT1H30M, PT1H30M", "3mo, P3M, P84D, P93D"})
+    void aLengthHasAStableNameAndBounds(String text, String canonical, Duration shortest, Duration longest) {
+        SlotLength length = SlotLength.parse(text);
+        assertThat(length.canonical()).isEqualTo(canonical);
+        assertThat(List.of(length.shortest(), length.longest())).containsExactly(shortest, longest);
+        assertThat(SlotLength.parse(length.toString())).isEqualTo(length);
     }
 }

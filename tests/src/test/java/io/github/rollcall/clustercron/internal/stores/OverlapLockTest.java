@@ -12,6 +12,7 @@ import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class OverlapLockTest {
     }
 
     private static OverlapLock lock(EtcdConnection connection, Duration ttl) {
-        return new OverlapLock(connection, RunIdentity.create("import", "i-1"), ttl);
+        return new OverlapLock(connection, RunIdentity.create("import", "i-1"), ttl, Timeline.system());
     }
 
     private static Retry retry() {

@@ -1,0 +1,231 @@
+package io.github.rollcall.clustercron.internal.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
+import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.run.Slot;
+import io.github.rollcall.clustercron.internal.run.SlotLength;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what a {@link CoordinatedRun} does for each response of its store. A request is named by its type and method. */
+class RunRulesTest {
+    private final Simulation time = new Simulation(1);
+    private final Simulation.Host host = time.host();
+    private final Shutdown shutdown = host.shutdown();
+    private final Slot slot = Slot.at(host.instant(), "report", SlotLength.parse("1h"), ZoneOffset.UTC);
+    private final List<String> requests = new ArrayList<>();
+    private final Map<String, Supplier<Object>> responses = new HashMap<>(Map.of(
+            "JobStore.holderOf", Optional::empty,
+            "JobStore.isPaused", () -> false,
+            "JobStore.allowsSlotsOnly", () -> true,
+            "Lock.acquire", () -> true,
+            "Lock.isHeld", () -> true,
+            "Claim.take", Optional::empty,
+            "Recorder.readStatus", Optional::empty));
+    private Optional<Slot> plannedSlot = Optional.of(slot);
+    private Turn turn = Turn.NOW;
+
+    @AfterEach
+    void stop() {
+        time.close();
+    }
+
+    private <T> T scripted(Class<T> type) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    if (method.getReturnType().isInterface()) {
+                        return scripted(method.getReturnType());
+                    }
+                    if (method.getName().equals("heartbeat")) {
+                        return new Heartbeat(Duration.ofSeconds(30), Duration.ofMinutes(1));
+                    }
+                    String request = type.getSimpleName() + "." + method.getName();
+                    requests.add(request);
+                    assertThat(requests.size())
+                            .as("requests, which an endless loop exceeds")
+                            .isLessThan(1000);
+                    return responses.getOrDefault(request, () -> null).get();
+                }));
+    }
+
+    private Optional<RunResult> run(Function<BooleanSupplier, RunResult> command) {
+        Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
+        JobPlan plan = new JobPlan("report", plannedSlot, true, recording, Optional.of("digest"));
+        return new CoordinatedRun(scripted(JobStore.class), plan, "i-1", shutdown, host).run(turn, mayRetry -> {
+            requests.add("command");
+            return command.apply(mayRetry);
+        });
+    }
+
+    private Optional<RunResult> run() {
+        return run(mayRetry -> new RunResult(0, 1, Duration.ZERO, ""));
+    }
+
+    /** Lets a request fail with an exit code for some seconds from now on. */
+    private void fail(String request, int exit, long seconds) {
+        Supplier<Object> usual = responses.getOrDefault(request, () -> null);
+        Instant end = host.instant().plusSeconds(seconds);
+        responses.put(request, () -> {
+            if (host.instant().isBefore(end)) {
+                throw new RollcallException(exit, request + " failed");
+            }
+            return usual.get();
+        });
+    }
+
+    @Test
+    void theLockPrecedesTheSlotAndAUsedSlotStaysTaken() {
+        assertThat(run()).isPresent();
+        assertThat(requests)
+                .containsSubsequence("JobStore.isPaused", "Lock.acquire", "Claim.take", "Lock.isHeld", "command")
+                .containsSubsequence("command", "Lock.release", "Claim.recordEnd", "Recorder.recordEnd")
+                .containsOnlyOnce("JobStore.isPaused")
+                .doesNotContain("Claim.release");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "JobStore.holderOf, other, false",
+        "JobStore.isPaused, true,  false",
+        "Lock.acquire,      false, false",
+        "Claim.take,        other, true",
+        "Lock.isHeld,       false, true"
+    })
+    void aRefusalSkipsTheRunAndReleasesWhatItHolds(String request, String response, boolean hasClaimed) {
+        responses.put(request, () -> response.equals("other") ? Optional.of("i-2") : Boolean.valueOf(response));
+        assertThat(run()).isEmpty();
+        assertThat(requests).doesNotContain("command").endsWith("Lock.release");
+        assertThat(requests.contains("Claim.release")).isEqualTo(hasClaimed);
+    }
+
+    @ParameterizedTest(name = "{0} for {1} s")
+    @CsvSource({
+        "JobStore.holderOf,   5,   true",
+        "JobStore.holderOf,   20,  false",
+        "JobStore.isPaused,   20,  false",
+        "Lock.acquire,        20,  false",
+        "Lock.isHeld,         20,  false",
+        "Claim.take,          50,  true",
+        "Claim.take,          70,  false",
+        "Recorder.readStatus, 999, true",
+        "Lock.release,        999, true",
+        "Claim.recordEnd,     999, true"
+    })
+    void anOutageFailsARunOnlyBeforeItIsAdmitted(String request, int seconds, boolean runs) {
+        fail(request, ExitCode.UNAVAILABLE, seconds);
+        if (runs) {
+            assertThat(run()).isPresent();
+        } else {
+            assertThatThrownBy(this::run).hasMessageContaining(request);
+            assertThat(requests).doesNotContain("command").endsWith("Lock.release");
+        }
+    }
+
+    @Test
+    void aSignalBeforeTheStartFreesTheSlotDespiteAnOutage() {
+        responses.put("Lock.isHeld", () -> {
+            shutdown.request("stopped");
+            return true;
+        });
+        responses.put("Claim.release", () -> requests.add("released"));
+        fail("Claim.release", ExitCode.UNAVAILABLE, 3);
+        assertThat(run()).isEmpty();
+        assertThat(requests).contains("released").doesNotContain("command");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"signal", "claim"})
+    void aStandbyStopsWaitingSoonAfterAnEvent(String event) {
+        turn = new Turn(host.instant().plusSeconds(60), () -> requests.add("eligible"));
+        time.after(
+                Duration.ofSeconds(5),
+                event.equals("signal")
+                        ? () -> shutdown.request("stopped")
+                        : () -> responses.put("JobStore.holderOf", () -> Optional.of("i-2")));
+        assertThat(run()).isEmpty();
+        assertThat(requests).doesNotContain("eligible");
+        assertThat(time.elapsed()).isLessThan(Duration.ofSeconds(8));
+    }
+
+    @Test
+    void aStandbyOutlastsAnOutageButDoesNotWaitIfPaused() {
+        turn = new Turn(host.instant().plusSeconds(60), () -> true);
+        fail("JobStore.isPaused", ExitCode.UNAVAILABLE, 50);
+        fail("JobStore.holderOf", ExitCode.UNAVAILABLE, 50);
+        assertThat(run()).isPresent();
+
+        turn = new Turn(host.instant().plusSeconds(60), () -> true);
+        responses.put("JobStore.isPaused", () -> true);
+        assertThat(run()).isEmpty();
+        assertThat(time.elapsed()).isEqualTo(Duration.ofSeconds(60));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"JobStore.isPaused, true", "Lock.isHeld, false"})
+    void aRetryNeedsTheLockButNotThePauseFlag(String unavailable, boolean isAllowed) {
+        run(mayRetry -> {
+            fail(unavailable, ExitCode.UNAVAILABLE, 999);
+            assertThat(mayRetry.getAsBoolean()).isEqualTo(isAllowed);
+            responses.put("Lock.isHeld", () -> false);
+            assertThat(mayRetry.getAsBoolean()).isFalse();
+            return new RunResult(1, 1, Duration.ZERO, "");
+        });
+        assertThat(requests).contains("command");
+    }
+
+    @Test
+    void aCommandThatDidNotStartLeavesNoResultInTheClaim() {
+        run(mayRetry -> RunResult.notStarted(127));
+        assertThat(requests).containsOnlyOnce("Claim.release").doesNotContain("Claim.recordEnd");
+    }
+
+    @Test
+    void aRoleForSlotsOnlyRunsWithoutPauseAndHistory() {
+        fail("JobStore.isPaused", ExitCode.REFUSED, 999);
+        assertThat(run(mayRetry -> new RunResult(0, mayRetry.getAsBoolean() ? 2 : 1, Duration.ZERO, "")))
+                .map(RunResult::attempts)
+                .contains(2);
+        assertThat(requests).containsOnlyOnce("JobStore.isPaused").noneMatch(request -> request.startsWith("Recorder"));
+    }
+
+    @ParameterizedTest(name = "slot {0}, slots only {1}")
+    @CsvSource({"false, true", "true, false"})
+    void otherwiseADeniedPauseFlagIsAFailure(boolean hasSlot, boolean allowsSlotsOnly) {
+        plannedSlot = plannedSlot.filter(any -> hasSlot);
+        responses.put("JobStore.allowsSlotsOnly", () -> allowsSlotsOnly);
+        fail("JobStore.isPaused", ExitCode.REFUSED, 999);
+        assertThatThrownBy(this::run).hasMessageContaining("isPaused");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"digest, false", "another command, true"})
+    void aChangedSlotDoesNotRunTheSameCommandAgain(String command, boolean runs) {
+        Slot day = Slot.at(host.instant(), "report", SlotLength.parse("1d"), ZoneOffset.UTC);
+        RunRecord earlier = new RunRecord("a", "i-2", host.instant(), null);
+        JobStatus status = JobStatus.before(earlier).withSlot(SlotRun.of(command, host.instant(), day), earlier);
+        responses.put("Recorder.readStatus", () -> Optional.of(status));
+        assertThat(run().isPresent()).isEqualTo(runs);
+        assertThat(requests).contains("Claim.take").doesNotContain("Claim.release");
+    }
+}
