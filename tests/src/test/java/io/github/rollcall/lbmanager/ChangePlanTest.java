@@ -89,6 +89,7 @@ class ChangePlanTest {
         assertThat(plan.register()).isEqualTo(set(register));
         assertThat(plan.deregister()).isEqualTo(set(deregister));
         assertThat(plan.heldBack()).isEqualTo(set(heldBack));
+        assertThat(plan.isEmpty()).isEqualTo(register.isEmpty() && deregister.isEmpty());
         assertThat(plan.holdReason() == null).isEqualTo(heldBack.isEmpty());
     }
 

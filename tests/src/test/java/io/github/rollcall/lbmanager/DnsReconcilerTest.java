@@ -34,6 +34,7 @@ class DnsReconcilerTest {
     private final Zone zone = new Zone();
     private Duration elapsed = Duration.ZERO;
     private final LoadBalancerState state = new LoadBalancerState(NAME, () -> Instant.EPOCH.plus(elapsed));
+    private ChangeRules.Policy policy = ChangeRules.Policy.SYNC;
     private int minMembers;
     private Duration switchTimeout;
     private Optional<Duration> requiredTtl = Optional.empty();
@@ -99,8 +100,7 @@ class DnsReconcilerTest {
 
     /** Runs the steps that are due immediately, and returns the delay until the next one. */
     private Optional<Duration> reconcile() {
-        Planner planner = new Planner(
-                new ChangeRules(ChangeRules.Policy.SYNC, minMembers, "100%", switchTimeout, false), requiredTtl);
+        Planner planner = new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), requiredTtl);
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 keys, planner, () -> null, store, id -> zone, new ChangeHistory(), () -> elapsed.toNanos());
         for (int i = 0; i < 20; i++) {
@@ -270,5 +270,27 @@ class DnsReconcilerTest {
         assertThat(reconcile()).isEmpty();
 
         assertThat(zone.members).hasSize(2);
+    }
+
+    @Test
+    void onlyAnAddressThatLbmanagerHasAddedIsOwned() {
+        policy = ChangeRules.Policy.OWNED;
+        listed(List.of("10.0.0.1"));
+        put("multiple", List.of("10.0.0.2"));
+
+        reconcile();
+
+        assertThat(store.managed()).isEqualTo(Map.of(NAME, Set.of(new Member("10.0.0.2", null))));
+    }
+
+    @Test
+    void theAddressesAreChangedRightAfterTheTtl() {
+        requiredTtl = Optional.of(Duration.ofSeconds(5));
+        listed(ipv4(0, 1));
+        put("multiple", ipv4(0, 2));
+
+        reconcile();
+
+        assertThat(zone.changes).containsExactly("TTL", "+1 -0");
     }
 }

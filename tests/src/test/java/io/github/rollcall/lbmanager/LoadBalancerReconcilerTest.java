@@ -38,12 +38,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -74,6 +76,7 @@ class LoadBalancerReconcilerTest {
         State otherwise = State.OUT_OF_SERVICE;
         Set<Member> members = new HashSet<>();
         int room = Integer.MAX_VALUE;
+        Integer port;
         Runnable before = () -> {};
         /** Those that AWS shows, which may be old. */
         Supplier<Set<Member>> shown = () -> members;
@@ -81,7 +84,7 @@ class LoadBalancerReconcilerTest {
         @Override
         public void members(Set<LoadBalancerId> ids, BiConsumer<LoadBalancerId, MemberSnapshot> each) {
             if (members != null) {
-                ids.forEach(id -> each.accept(id, MemberSnapshot.of(Set.copyOf(shown.get()), null)));
+                ids.forEach(id -> each.accept(id, MemberSnapshot.of(Set.copyOf(shown.get()), port)));
             }
         }
 
@@ -133,6 +136,10 @@ class LoadBalancerReconcilerTest {
         public void deregister(List<Member> some) {
             before.run();
             changes.add("-" + names(some));
+            some.stream()
+                    .map(m -> refusals.get(m.id()))
+                    .filter(Objects::nonNull)
+                    .forEach(why -> refuse("InvalidInstance", why));
             members.removeAll(some);
         }
 
@@ -850,5 +857,201 @@ class LoadBalancerReconcilerTest {
         restored = null;
         assertDone("i-2");
         assertThat(store.keys).hasSize(1);
+    }
+
+    // --- lost responses
+
+    /** Lets the next request time out after AWS has applied this change. */
+    private void loseResponse(Runnable applied) {
+        aws.before = () -> {
+            aws.before = () -> {};
+            applied.run();
+            throw new RollcallException(ExitCode.TEMPORARY, "timed out");
+        };
+    }
+
+    @Test
+    void aRegistrationThatTimedOutIsUndoneAlthoughAwsListsItLate() {
+        ReconcileLoop loop = new ReconcileLoop(
+                keys, reconciler(), id -> aws, history, 1, time, clock, (backoff, failures) -> Duration.ofSeconds(1));
+        loop.resume(Map.of());
+        aws.shown = Set::of;
+        loseResponse(() -> aws.members.add(new Member("i-1", null)));
+        put("multiple", "i-1");
+        wake(loop);
+        assertThat(state(loop).failures()).isOne();
+        assertThat(state(loop).retryAt()).isPresent();
+        assertThat(history.newestFirst()).hasSize(1);
+        delete("i-1");
+        wake(loop);
+
+        time.pass(Duration.ofSeconds(5));
+        aws.shown = () -> aws.members;
+        time.pass(Duration.ofMinutes(1));
+
+        assertThat(aws.now()).isEmpty();
+        assertThat(store.managed()).isEmpty();
+    }
+
+    @Test
+    void aChangeThatTimedOutIsNotRepeatedIfAwsHasAppliedIt() {
+        ReconcileLoop loop = loop("i-1");
+        loseResponse(() -> aws.members.add(new Member("i-2", null)));
+        put("multiple", "i-2");
+        wake(loop);
+        assertThat(state(loop).problem()).isPresent();
+
+        time.pass(Duration.ofMinutes(1));
+
+        assertThat(aws.changes).containsExactly("+i-1");
+        assertThat(state(loop).problem()).isEmpty();
+    }
+
+    @Test
+    void aRecordWhoseCreationTimedOutIsDeletedWithTheLastKey() {
+        aws.members.add(new Member("i-9", null));
+        put("multiple", "i-1");
+        store.lostResponses = 1;
+        assertThatThrownBy(this::reconcile).hasMessageContaining("timed out");
+        delete("i-1");
+
+        assertDone("i-9");
+
+        assertThat(store.managed()).isEmpty();
+    }
+
+    @Test
+    void aRecordWhoseDeletionTimedOutIsWrittenForTheNextKey() {
+        put("multiple", "i-1");
+        reconcile();
+        delete("i-1");
+        store.lostResponses = 1;
+        assertThatThrownBy(this::reconcile).hasMessageContaining("timed out");
+        put("multiple", "i-2");
+
+        assertDone("i-2");
+
+        assertThat(store.managed()).containsOnlyKeys(web);
+    }
+
+    @Test
+    void aRefusedDeregistrationFailsAndTheOtherMembersLeave() {
+        put("multiple", "i-1", "i-2", "i-3");
+        reconcile();
+        aws.refusals.put("i-2", "not accepted by AWS: i-2");
+        delete("i-1", "i-2");
+
+        assertThatThrownBy(this::reconcile).hasMessageContaining("i-2");
+
+        assertThat(aws.now()).isEqualTo("i-2 i-3");
+    }
+
+    @Test
+    void aNewLeaderDisownsAMemberAsSoonAsItHasRemovedIt() {
+        policy = ChangeRules.Policy.OWNED;
+        loop("i-1", "i-2").pause();
+        delete("i-1");
+        ReconcileLoop next = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+
+        next.resume(store.managed());
+        time.runAll();
+
+        assertThat(store.managed()).isEqualTo(Map.of(web, Set.of(new Member("i-2", null))));
+    }
+
+    // --- ports and quotas
+
+    @Test
+    void aKeyWithoutAPortMeansTheDefaultPort() {
+        LoadBalancerId api = new LoadBalancerId(LoadBalancerId.Kind.ALB, "us-east-1", "api");
+        aws.port = 80;
+        aws.members.addAll(Set.of(new Member("i-1", 80), new Member("i-2", 81), new Member("i-2", 80)));
+        for (String key : List.of(api + "/multiple/i-1", api + "/multiple/i-2:81")) {
+            keys.apply(Map.of(path + "/" + key, store.put(key)));
+        }
+        ReconcileLoop loop = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        loop.resume(Map.of());
+
+        loop.keysChanged(Set.of(api));
+        time.runAll();
+
+        assertThat(aws.changes).containsExactly("-i-2:80");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, -i-1 i-2", "8, -i-1 i-2 i-3 i-4"})
+    void withoutRoomHalfOfTheOldMembersKeepServing(int room, String firstRemoval) {
+        put("multiple", "i-1", "i-2", "i-3", "i-4");
+        reconcile();
+        aws.room = room;
+        put("multiple", "i-5", "i-6", "i-7", "i-8");
+        delete("i-1", "i-2", "i-3", "i-4");
+
+        assertDone("i-5 i-6 i-7 i-8");
+
+        assertThat(aws.changes).filteredOn(change -> change.startsWith("-")).startsWith(firstRemoval);
+    }
+
+    @Test
+    void aSwitchOverWithoutRoomKeepsTheOnlyMember() {
+        switchTimeout = Duration.ofMinutes(1);
+        put("single", "i-1");
+        reconcile();
+        aws.room = 1;
+        put("single", "i-2");
+
+        assertThat(reconcile()).isPresent();
+
+        assertThat(aws.now()).isEqualTo("i-1");
+    }
+
+    @Test
+    void eachSuccessorGetsTheWholeSwitchTimeout() {
+        switchTimeout = Duration.ofMinutes(1);
+        put("single", "i-1");
+        reconcile();
+        put("single", "i-2");
+        reconcile();
+        time.pass(Duration.ofSeconds(59));
+        put("single", "i-3");
+        reconcile();
+
+        time.pass(Duration.ofSeconds(59));
+        reconcile();
+
+        assertThat(state.snapshot().problem()).isEmpty();
+        assertThat(state.snapshot().plan().deregister()).hasSize(2);
+    }
+
+    // --- waits for the loop
+
+    @Test
+    void theLoopIsSettledOnceItsLastStepHasRun() {
+        ReconcileLoop loop = loop("i-1");
+        delete("i-1");
+        put("multiple", "i-2");
+        loop.keysChanged(Set.of(web));
+        CompletableFuture<Void> changed = loop.whenSettled();
+        assertThat(changed).isNotDone();
+        time.runAll();
+        assertThat(changed).isDone();
+        assertThat(history.newestFirst()).hasSize(3);
+
+        loop.resync();
+        CompletableFuture<Void> read = loop.whenSettled();
+        time.runAll();
+        assertThat(read).isDone();
+        assertThat(loop.stop()).isDone();
+    }
+
+    @Test
+    void aResyncNoticesADeletedLoadBalancer() {
+        ReconcileLoop loop = loop("i-1");
+        aws.members = null;
+
+        loop.resync();
+        time.runAll();
+
+        assertThat(state(loop).problem().orElseThrow()).hasMessageContaining("does not exist");
     }
 }

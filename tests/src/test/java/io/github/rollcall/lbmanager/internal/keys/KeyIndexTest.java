@@ -90,4 +90,27 @@ class KeyIndexTest {
         assertThat(state.balancers()).isEmpty();
         assertThat(state.malformedCount()).isZero();
     }
+
+    @Test
+    void aMalformedKeyIsListedAndMakesTheIndexNotEmpty() {
+        assertThat(state.isEmpty()).isTrue();
+        state.apply(Map.of(VALID, 1L));
+        assertThat(state.isEmpty()).isFalse();
+
+        InProcess.logOf(() -> state.apply(Map.of(VALID, PrefixWatcher.DELETED, "/p/nonsense", 2L)));
+
+        assertThat(state.isEmpty()).isFalse();
+        assertThat(state.malformed(5)).hasSize(1);
+    }
+
+    @Test
+    void anotherSpellingOfANameIsReadInBothClasses() {
+        String spelled = "route53/eu-west-1/Z1/WWW.example.com./";
+
+        LoadBalancerId name = state.apply(Map.of("/p/" + spelled + "single/10.0.0.1", 1L))
+                .iterator()
+                .next();
+
+        assertThat(state.prefixesOf(name)).containsExactly("route53/us-east-1/Z1/www.example.com/", spelled);
+    }
 }
