@@ -2,14 +2,24 @@ package io.github.rollcall.harness;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeResponse;
+import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberAddResponse;
+import io.etcd.jetcd.api.MemberListResponse;
+import io.etcd.jetcd.api.MemberPromoteResponse;
+import io.etcd.jetcd.api.MemberRemoveResponse;
+import io.etcd.jetcd.api.MemberUpdateResponse;
+import io.etcd.jetcd.api.MoveLeaderResponse;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
@@ -18,6 +28,10 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.github.rollcall.etcd.EtcdMember;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
@@ -25,6 +39,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -44,9 +59,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
- * etcd's keys and leases, in this process. Leases expire by the given clock. Faults name a method as gRPC does, such as {@code Txn} or
+ * etcd's keys, leases and list of members, in this process. Leases expire by the given clock. Faults name a method as gRPC does, such as {@code Txn} or
  * {@code LeaseKeepAlive}. Thread-safe.
  */
 public final class MemoryEtcd implements AutoCloseable {
@@ -65,6 +81,12 @@ public final class MemoryEtcd implements AutoCloseable {
     private final Server server;
     private long revision = 1;
     private long lastLease;
+    private long leader;
+    private long clusterId = 1;
+    private boolean areWatchesMuted;
+    private final List<Event> events = new ArrayList<>();
+    private final List<StreamObserver<WatchResponse>> watches = new ArrayList<>();
+    private final NavigableMap<Long, Member> members = new TreeMap<>();
     private final List<String> requests = new ArrayList<>();
     private final Map<String, Status> refusals = new ConcurrentHashMap<>();
     private final Map<String, Status> refusedKeys = new ConcurrentHashMap<>();
@@ -83,6 +105,18 @@ public final class MemoryEtcd implements AutoCloseable {
                         .addMethod(serve(LeaseGrpc.getLeaseGrantMethod(), request -> grant(request.getTTL())))
                         .addMethod(serve(LeaseGrpc.getLeaseKeepAliveMethod(), request -> renew(request.getID())))
                         .addMethod(serve(LeaseGrpc.getLeaseRevokeMethod(), request -> revoke(request.getID())))
+                        .build())
+                .addService(cluster())
+                .addService(ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+                        .addMethod(WatchGrpc.getWatchMethod(), ServerCalls.asyncBidiStreamingCall(this::watch))
+                        .build())
+                .addService(ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME)
+                        .addMethod(serve(MaintenanceGrpc.getMoveLeaderMethod(), request -> {
+                            leader = request.getTargetID();
+                            return MoveLeaderResponse.newBuilder()
+                                    .setHeader(header())
+                                    .build();
+                        }))
                         .build())
                 .build()
                 .start();
@@ -148,23 +182,167 @@ public final class MemoryEtcd implements AutoCloseable {
 
     /** Puts a key without a lease, as another client would. */
     public synchronized void write(String key, String value) {
-        expire();
         revision++;
         put(PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8(value))
                 .build());
+        publish(Event.newBuilder().setKv(keys.get(ByteString.copyFromUtf8(key))).build());
     }
 
     /** Deletes a key, as another client would. */
     public synchronized void delete(String key) {
         revision++;
         keys.remove(ByteString.copyFromUtf8(key));
+        publish(Event.newBuilder()
+                .setType(Event.EventType.DELETE)
+                .setKv(KeyValue.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setModRevision(revision))
+                .build());
+    }
+
+    /** Becomes an empty cluster with this ID and revision. Open watches continue. */
+    public synchronized void replace(long newClusterId, long newRevision) {
+        clusterId = newClusterId;
+        revision = newRevision;
+        keys.clear();
+        events.clear();
+    }
+
+    /** Lets all watches stay open and deliver nothing from now on. */
+    public synchronized void muteWatches() {
+        areWatchesMuted = true;
+    }
+
+    /** Ends the open watches, as etcd does when their revision has been compacted. */
+    public synchronized void compact() {
+        watches.forEach(watch -> watch.onNext(WatchResponse.newBuilder()
+                .setHeader(header())
+                .setCanceled(true)
+                .setCompactRevision(revision)
+                .build()));
+        watches.clear();
+    }
+
+    /** Lists a member, in place of an earlier one with its ID. */
+    public synchronized void list(EtcdMember member) {
+        members.put(
+                member.id(),
+                Member.newBuilder()
+                        .setID(member.id())
+                        .setName(member.name())
+                        .addAllPeerURLs(member.peerUrls())
+                        .addAllClientURLs(member.clientUrls())
+                        .setIsLearner(member.learner())
+                        .build());
+    }
+
+    /** Returns the listed members, sorted by ID. A member that a client adds gets the next higher ID. */
+    public synchronized List<EtcdMember> members() {
+        return members.values().stream()
+                .map(member -> new EtcdMember(
+                        member.getID(),
+                        member.getName(),
+                        member.getPeerURLsList(),
+                        member.getClientURLsList(),
+                        member.getIsLearner()))
+                .toList();
+    }
+
+    /** Returns the member to which leadership was last transferred, or 0. */
+    public synchronized long leader() {
+        return leader;
     }
 
     @Override
     public void close() {
         server.shutdownNow();
+    }
+
+    /** A watch covers all keys. It reports only the changes that {@link #write} and {@link #delete} make. */
+    private StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
+        ((ServerCallStreamObserver<WatchResponse>) responses).setOnCancelHandler(() -> {});
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(WatchRequest request) {
+                if (request.hasCreateRequest()) {
+                    startWatch(responses, request.getCreateRequest().getStartRevision());
+                }
+            }
+
+            @Override
+            public void onError(Throwable disconnected) {}
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    private synchronized void startWatch(StreamObserver<WatchResponse> watch, long firstRevision) {
+        requests.add("Watch");
+        watch.onNext(
+                WatchResponse.newBuilder().setHeader(header()).setCreated(true).build());
+        watches.add(watch);
+        events.stream()
+                .filter(event -> event.getKv().getModRevision() >= firstRevision)
+                .forEach(event -> deliver(watch, event));
+    }
+
+    private void publish(Event event) {
+        events.add(event);
+        watches.forEach(watch -> deliver(watch, event));
+    }
+
+    private void deliver(StreamObserver<WatchResponse> watch, Event event) {
+        if (!areWatchesMuted) {
+            watch.onNext(WatchResponse.newBuilder()
+                    .setHeader(header())
+                    .addEvents(event)
+                    .build());
+        }
+    }
+
+    private ServerServiceDefinition cluster() {
+        return ServerServiceDefinition.builder(ClusterGrpc.SERVICE_NAME)
+                .addMethod(serve(ClusterGrpc.getMemberListMethod(), request -> MemberListResponse.newBuilder()
+                        .setHeader(header())
+                        .addAllMembers(members.values())
+                        .build()))
+                .addMethod(serve(ClusterGrpc.getMemberAddMethod(), request -> {
+                    list(new EtcdMember(
+                            members.lastKey() + 1, "", request.getPeerURLsList(), List.of(), request.getIsLearner()));
+                    return MemberAddResponse.newBuilder()
+                            .setHeader(header())
+                            .addAllMembers(members.values())
+                            .build();
+                }))
+                .addMethod(serve(ClusterGrpc.getMemberRemoveMethod(), request -> {
+                    members.remove(request.getID());
+                    return MemberRemoveResponse.newBuilder()
+                            .setHeader(header())
+                            .addAllMembers(members.values())
+                            .build();
+                }))
+                .addMethod(serve(ClusterGrpc.getMemberPromoteMethod(), request -> {
+                    change(request.getID(), member -> member.setIsLearner(false));
+                    return MemberPromoteResponse.newBuilder()
+                            .setHeader(header())
+                            .addAllMembers(members.values())
+                            .build();
+                }))
+                .addMethod(serve(ClusterGrpc.getMemberUpdateMethod(), request -> {
+                    change(request.getID(), member -> member.clearPeerURLs().addAllPeerURLs(request.getPeerURLsList()));
+                    return MemberUpdateResponse.newBuilder()
+                            .setHeader(header())
+                            .addAllMembers(members.values())
+                            .build();
+                }))
+                .build();
+    }
+
+    private void change(long id, UnaryOperator<Member.Builder> change) {
+        members.put(id, change.apply(members.get(id).toBuilder()).build());
     }
 
     private <Q, A extends Message> ServerMethodDefinition<Q, A> serve(
@@ -213,7 +391,7 @@ public final class MemoryEtcd implements AutoCloseable {
 
     private ResponseHeader header() {
         return ResponseHeader.newBuilder()
-                .setClusterId(1)
+                .setClusterId(clusterId)
                 .setMemberId(1)
                 .setRevision(revision)
                 .build();
@@ -224,9 +402,16 @@ public final class MemoryEtcd implements AutoCloseable {
     }
 
     private RangeResponse range(RangeRequest request) {
+        // No earlier values are kept, so a read at a revision only hides the keys that were created since.
+        List<KeyValue> found = select(request.getKey(), request.getRangeEnd()).values().stream()
+                .filter(entry -> request.getRevision() == 0 || entry.getCreateRevision() <= request.getRevision())
+                .toList();
+        int size = request.getLimit() == 0 ? found.size() : (int) Math.min(found.size(), request.getLimit());
         return RangeResponse.newBuilder()
                 .setHeader(header())
-                .addAllKvs(select(request.getKey(), request.getRangeEnd()).values())
+                .setCount(found.size())
+                .setMore(size < found.size())
+                .addAllKvs(found.subList(0, size))
                 .build();
     }
 
