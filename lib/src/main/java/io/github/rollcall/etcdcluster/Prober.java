@@ -41,7 +41,7 @@ import java.util.function.Function;
  * GET /members}), as a member does that starts: by the scheme of the URL, with this node's certificates. etcd answers the latter from
  * the start, also as long as there is no quorum and the client port is silent.
  */
-final class Prober implements AutoCloseable {
+class Prober implements AutoCloseable {
     /** Of a peer port, in bytes; a hundred members at most. */
     private static final int LARGEST_ANSWER = 256 * 1024;
 

@@ -6,7 +6,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
@@ -24,9 +23,9 @@ import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
 import io.github.rollcall.clustercron.internal.stores.S3JobStore;
 import io.github.rollcall.clustercron.internal.stores.S3StoreSettings;
-import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.MemoryBucket;
 import io.github.rollcall.harness.MemoryEtcd;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
@@ -357,19 +356,8 @@ class StoreRulesTest {
         @BeforeEach
         void open() throws IOException {
             bucket = new MemoryBucket(clock, () -> isDown);
-            Map<String, String> variables = Map.of(
-                    "AWS_ACCESS_KEY_ID",
-                    "AKIAROLLCALLTEST",
-                    "AWS_SECRET_ACCESS_KEY",
-                    "test",
-                    "AWS_EC2_METADATA_DISABLED",
-                    "true");
-            AwsClients aws = new AwsClients(
-                    new AwsClients.Settings("us-east-1", bucket.url(), ofSeconds(30), 0),
-                    new InstanceMetadataClient(variables),
-                    variables);
             store = new S3JobStore(
-                    aws,
+                    bucket.clients(),
                     S3StoreSettings.parse("--store", "s3://" + MemoryBucket.NAME + "/cron", new S3Options()),
                     clock);
         }

@@ -3,12 +3,15 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdStatus;
 import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
+import io.github.rollcall.etcdcluster.Prober.Place;
 import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
@@ -43,6 +46,7 @@ abstract class ClusterScene {
     final Set<String> asked = new HashSet<>();
     final List<ProbeResult> probes = new ArrayList<>();
     final List<EtcdMember> listed = new ArrayList<>();
+    final List<String> probed = new ArrayList<>();
     DataDirectory data = DataDirectory.NO_DATA;
     int desired = 3;
 
@@ -97,6 +101,38 @@ abstract class ClusterScene {
         nodes.forEach(n -> all.add(n.id()));
         return new ClusterView(
                 self, address(self), data, new ScalingGroup("etcd", desired, nodes, all), options, List.copyOf(probes));
+    }
+
+    /** Returns an observer of {@link #A} that opens no connection. It finds the last of {@link #probes} for each name. */
+    ClusterObserver scriptedObserver() {
+        Prober prober = new Prober(new EtcdOptions(), null, Duration.ZERO) {
+            @Override
+            List<ProbeResult> probe(List<Place> places, String ownOffer) {
+                places.forEach(place -> probed.add(place.who()));
+                assertThat(probed.size())
+                        .as("probes, which an endless loop exceeds")
+                        .isLessThan(1000);
+                return places.stream().map(ClusterScene.this::foundAt).toList();
+            }
+        };
+        ScalingGroupReader groups = new ScalingGroupReader(
+                ScalingGroupReaderTest.Scaling::new,
+                () -> new ScalingGroupReaderTest.Ec2(ClusterScene::address),
+                "etcd",
+                null,
+                () -> 0);
+        InstanceIdentity me = new InstanceIdentity(A, address(A), "us-east-1", null);
+        return new ClusterObserver(
+                options, List.of(), me, groups, prober, ClusterObserver.Purpose.START, new DecisionLog(A));
+    }
+
+    private ProbeResult foundAt(Prober.Place place) {
+        ProbeResult found = probes.stream()
+                .filter(probe -> probe.who().equals(place.who()))
+                .reduce(
+                        probe(A, PortState.REFUSED, PortState.REFUSED, null, null, null, null),
+                        (earlier, later) -> later);
+        return new ProbeResult(place.who(), place.clientUrl(), place.peerUrl(), found.client(), found.peer());
     }
 
     /** Nothing but the options and the desired size stays. */

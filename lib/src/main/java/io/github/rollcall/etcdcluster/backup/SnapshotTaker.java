@@ -31,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Takes a verified snapshot from a member that is part of a quorum. Thread-safe. */
 @NullMarked
-final class SnapshotTaker {
+class SnapshotTaker {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final EtcdOptions etcd;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * in etcd. A full database accepts no such key, so the node of the Raft leader takes over in that case. Thread-safe.
  */
 @NullMarked
-final class Coordination implements AutoCloseable {
+class Coordination implements AutoCloseable {
     static final String KEY = "/etcd-aws-cluster/coordinator";
 
     private static final Duration TTL = Duration.ofSeconds(15);

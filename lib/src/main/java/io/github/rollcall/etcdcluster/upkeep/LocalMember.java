@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Observes the etcd member on this instance. Thread-safe. */
 @NullMarked
-final class LocalMember implements AutoCloseable {
+class LocalMember implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The result of a health check. */

@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 
 /** Builds the smallest files that pass {@link DatabaseCheck}, for tests that need a snapshot but no etcd. */
 public final class TestDatabase {
@@ -45,6 +47,34 @@ public final class TestDatabase {
         byte[] value = new byte[valueBytes];
         new Random(valueBytes).nextBytes(value);
         return file.put(value).array();
+    }
+
+    /** Returns a database as {@link #of} does, with a CORRUPT alarm for a member whose ID is below 128. */
+    public static byte[] withAlarm(long revision, int memberId) {
+        return withEntry(revision, "alarm", new byte[] {0x08, (byte) memberId, 0x10, 2}, "");
+    }
+
+    /** Returns a database as {@link #of} does, with one more bucket. That bucket is inline and has one entry. */
+    public static byte[] withEntry(long revision, String bucket, byte[] key, String value) {
+        ByteBuffer inline =
+                ByteBuffer.allocate(48 + key.length + value.length()).order(ByteOrder.LITTLE_ENDIAN);
+        inline.position(24).putShort((short) 0x02).putShort((short) 1).putInt(0);
+        inline.putInt(0).putInt(16).putInt(key.length).putInt(value.length());
+        inline.put(key).put(value.getBytes(StandardCharsets.US_ASCII));
+        Map<String, byte[]> buckets = new TreeMap<>(Map.of(bucket, inline.array()));
+        buckets.put("key", ByteBuffer.allocate(16).put(0, (byte) 3).array());
+        buckets.put("meta", ByteBuffer.allocate(32).put(24, (byte) 0x02).array());
+
+        ByteBuffer file = ByteBuffer.wrap(of(revision, 1)).order(ByteOrder.LITTLE_ENDIAN);
+        page(file, 2, 0x02, buckets.size(), 0);
+        int offset = 16 * buckets.size();
+        for (Map.Entry<String, byte[]> entry : buckets.entrySet()) {
+            file.putInt(1).putInt(offset).putInt(entry.getKey().length()).putInt(entry.getValue().length);
+            offset += entry.getKey().length() + entry.getValue().length - 16;
+        }
+        buckets.forEach((name, content) ->
+                file.put(name.getBytes(StandardCharsets.US_ASCII)).put(content));
+        return file.array();
     }
 
     /** Returns the snapshot of a database. */

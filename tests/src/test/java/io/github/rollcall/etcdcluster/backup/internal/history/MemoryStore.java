@@ -2,19 +2,23 @@ package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore.Contents;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A store without content. Provenance passes through its stored form. */
-public final class MemoryStore implements HistoryStore {
+public class MemoryStore implements HistoryStore {
     private final Map<Backup, Description> backups = new LinkedHashMap<>();
     private final Map<String, String> objects = new HashMap<>();
+    private final Set<Backup> outside = new HashSet<>();
     private long uploads;
     private Instant storedAt = Instant.EPOCH;
     int descriptionsRead;
@@ -23,12 +27,22 @@ public final class MemoryStore implements HistoryStore {
 
     /** Adds a backup, which is uploaded after all earlier ones whatever its time says. */
     public Backup add(Instant time, long clusterId, long revision, Provenance provenance) {
+        storedAt = uploads == 0 ? time : storedAt.plusSeconds(60);
+        return add(time, clusterId, revision, provenance, storedAt);
+    }
+
+    /** Adds a backup that the store received at a given time. */
+    Backup add(Instant time, long clusterId, long revision, Provenance provenance, Instant storedAt) {
         uploads++;
-        storedAt = uploads == 1 ? time : storedAt.plusSeconds(60);
         String key = "etcd/" + uploads + "_r" + revision + (provenance.isSuspect() ? "_noquorum.db" : ".db");
         Backup backup = new Backup(key, time, clusterId, revision, "3.5.30", "d" + uploads, 1);
         backups.put(backup, new Description(Provenance.of(provenance.toMetadata()), storedAt));
         return backup;
+    }
+
+    /** Hides a backup from listings, as if it were below another prefix. It is still found by its key. */
+    public void moveOutside(Backup backup) {
+        outside.add(backup);
     }
 
     @Override
@@ -43,7 +57,12 @@ public final class MemoryStore implements HistoryStore {
 
     @Override
     public Contents contents() {
-        return new Contents(List.copyOf(backups.keySet()), List.copyOf(objects.keySet()), List.of());
+        return new Contents(
+                backups.keySet().stream()
+                        .filter(backup -> !outside.contains(backup))
+                        .toList(),
+                List.copyOf(objects.keySet()),
+                List.of());
     }
 
     @Override

@@ -1,13 +1,16 @@
-package io.github.rollcall.clustercron;
+package io.github.rollcall.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -18,9 +21,10 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** The part of S3's API that the job store uses, for one bucket in this process. It handles one request at a time. */
-final class MemoryBucket implements AutoCloseable {
-    static final String NAME = "jobs";
+/** The part of S3's API that stores small objects, for one bucket in this process. It handles one request at a time. */
+public final class MemoryBucket implements AutoCloseable {
+    /** The name of the bucket. */
+    public static final String NAME = "jobs";
 
     private record Stored(String content, String etag, Instant modified, Map<String, List<String>> metadata) {}
 
@@ -30,7 +34,8 @@ final class MemoryBucket implements AutoCloseable {
     private final BooleanSupplier isDown;
     private final HttpServer server;
 
-    MemoryBucket(InstantSource clock, BooleanSupplier isDown) throws IOException {
+    /** Starts an empty bucket on a loopback port. Requests fail while {@code isDown} is true. */
+    public MemoryBucket(InstantSource clock, BooleanSupplier isDown) throws IOException {
         this.clock = clock;
         this.isDown = isDown;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -38,22 +43,37 @@ final class MemoryBucket implements AutoCloseable {
         server.start();
     }
 
-    URI url() {
+    /** Returns clients that send their requests to this bucket, without retries. */
+    public AwsClients clients() {
+        Map<String, String> variables = Map.of(
+                "AWS_ACCESS_KEY_ID",
+                "AKIAROLLCALLTEST",
+                "AWS_SECRET_ACCESS_KEY",
+                "test",
+                "AWS_EC2_METADATA_DISABLED",
+                "true");
+        return new AwsClients(
+                new AwsClients.Settings("us-east-1", url(), Duration.ofSeconds(30), 0),
+                new InstanceMetadataClient(variables),
+                variables);
+    }
+
+    private URI url() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
     /** Returns the method and the key of each request so far. */
-    synchronized List<String> requests() {
+    public synchronized List<String> requests() {
         return List.copyOf(requests);
     }
 
     /** Returns the keys that have a prefix. */
-    synchronized List<String> keys(String prefix) {
+    public synchronized List<String> keys(String prefix) {
         return List.copyOf(objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
     }
 
     /** Stores an object without metadata, as another program or an earlier version would. */
-    synchronized void put(String key, String content, Instant modified) {
+    public synchronized void put(String key, String content, Instant modified) {
         objects.put(key, new Stored(content, "\"0\"", modified, Map.of()));
     }
 
