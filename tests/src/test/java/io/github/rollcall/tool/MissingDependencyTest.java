@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.process.Monitored;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,8 @@ class MissingDependencyTest {
                 etcd.connect(Duration.ofSeconds(1)).close();
             } else if (use.equals("aws")) {
                 Elb.call(aws);
+            } else if (use.equals("backup")) {
+                Backups.findGroup(aws);
             }
             try (Monitoring started = monitoring.monitoring()) {
                 started.start(this);
@@ -79,6 +84,14 @@ class MissingDependencyTest {
         }
     }
 
+    private static final class Backups {
+        /** Does what a backup does to record its group, for a member that is not named after an instance. */
+        static void findGroup(AwsOptions aws) {
+            EtcdMember member = new EtcdMember(1, "default", List.of(), List.of(), false);
+            new GroupFinder(aws.clients(), Optional.empty()).of(List.of(member));
+        }
+    }
+
     /** Runs the tool without the jars whose path matches the expression. */
     private static ToolRunner without(String jars) {
         String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
@@ -95,6 +108,13 @@ class MissingDependencyTest {
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.err()).isEmpty();
+    }
+
+    @Test
+    void aBackupOutsideAGroupNeedsNoAutoScaling() {
+        ToolRun run = without("autoscaling").args("--use=backup").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
     }
 
     @ParameterizedTest

@@ -45,9 +45,9 @@ public final class AutoScalingReader {
         this.timeLimit = timeLimit;
     }
 
-    /** Returns a reader for the configured region. */
+    /** Returns a reader for the configured region. The optional Auto Scaling library is needed only for a request. */
     public static AutoScalingReader of(AwsClients aws) {
-        return new AutoScalingReader(() -> aws.client(AutoScalingClient.builder()));
+        return new AutoScalingReader(new LazyClient(aws));
     }
 
     /** Returns a reader whose calls, including the SDK's retries, each take at most this long. */
@@ -114,5 +114,13 @@ public final class AutoScalingReader {
     private <B extends AwsRequest.Builder> B limited(B request) {
         timeLimit.ifPresent(limit -> request.overrideConfiguration(call -> call.apiCallTimeout(limit)));
         return SingleAttempt.ifRequested(request);
+    }
+
+    /** This is not a lambda, because creating a lambda loads the class that it returns. */
+    private record LazyClient(AwsClients aws) implements Supplier<AutoScalingClient> {
+        @Override
+        public AutoScalingClient get() {
+            return aws.client(AutoScalingClient.builder());
+        }
     }
 }
