@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.AutoScalingReader;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcdcluster.backup.internal.history.GroupFinder;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.tool.ExitCode;
@@ -139,7 +140,7 @@ public final class ScalingGroupReader {
 
     /** Returns the group as a requester of a backup. Its region and account are known once it has been read. */
     Requester requester() {
-        return new Requester(GroupId.of(name(), arn), scaling::isLive);
+        return new Requester(GroupId.of(name(), arn), scaling.within(GroupFinder.TIMEOUT)::isLive);
     }
 
     private String ownGroup() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class GroupFinder implements Groups {
-    /** A final backup may have little time left. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** The limit of one lookup for a backup or a restore. A final backup may have little time left. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final AwsClients clients;
     private final AutoScalingReader scaling;
