@@ -2,6 +2,7 @@ package io.github.rollcall.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.lifecycle.Presence.Absent;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -265,5 +266,58 @@ class NoticeReaderTest {
             poll(reason, text.toString());
         }
         assertThat(poll(reason, NOTICES.get(reason))).isInstanceOf(Absent.class);
+    }
+
+    @Test
+    void aNoticeIsReportedBeforeTheNextRequest() {
+        documents.put(NoticeRules.path(Reason.SPOT), NOTICES.get(Reason.SPOT));
+
+        reader.poll(reading -> isUnreachable = true);
+        assertThat(reader.failure()).hasMessage("unreachable");
+
+        isUnreachable = false;
+        poll();
+        assertThat(reader.failure()).isNull();
+    }
+
+    @Test
+    void autoScalingCountsIfTheMetadataServiceNeverResponded() {
+        isUnreachable = true;
+        reader.target().offer(TargetState.TERMINATED);
+
+        assertThat(poll()).isInstanceOf(Absent.class);
+    }
+
+    @Test
+    void anEventAppliesUntilItsEnd() {
+        String event = NOTICES.get(Reason.MAINTENANCE).replace("}", ", \"NotAfter\": \"1 Mar 2026 13:00:00 GMT\"}");
+
+        assertThat(poll(Reason.MAINTENANCE, event)).isInstanceOf(Absent.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unquoted: 1", "\"nested\": [[[[[[[[[]]]]]]]]]"})
+    void aNoticeMustBeStrictAndShallowJson(String field) {
+        assertThat(poll(Reason.SPOT, NOTICES.get(Reason.SPOT).replace("{", "{" + field + ", ")))
+                .isEqualTo(Presence.PRESENT);
+        assertThat(reader.failure()).isNotNull();
+    }
+
+    @Test
+    void anExpiredSpotNoticeAndALostTargetStateAreLoggedOnce() {
+        String whileValid = InProcess.logOf(() -> {
+            poll();
+            poll(Reason.SPOT, NOTICES.get(Reason.SPOT));
+            poll(Reason.SCALE_IN, "InService");
+        });
+        now = now.plus(Duration.ofHours(1));
+        documents.remove(NoticeRules.path(Reason.SCALE_IN));
+        String afterwards = InProcess.logOf(() -> {
+            poll();
+            poll();
+        });
+
+        assertThat(whileValid).isEmpty();
+        assertThat(afterwards).containsOnlyOnce("ignoring a Spot notice").containsOnlyOnce("no longer has the target");
     }
 }

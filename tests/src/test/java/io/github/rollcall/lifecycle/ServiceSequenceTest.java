@@ -3,6 +3,7 @@ package io.github.rollcall.lifecycle;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.LeavePolicy;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,7 @@ class ServiceSequenceTest {
     private final List<Long> attempts = new ArrayList<>();
     private final List<String> endings = new ArrayList<>();
     private final List<Long> notices = new ArrayList<>();
+    private final List<Long> changes = new ArrayList<>();
     private final ScriptedHooks hooks = new ScriptedHooks(this::hookCalled);
 
     private String targetState = "InService";
@@ -158,7 +161,6 @@ class ServiceSequenceTest {
         @Override
         public void rejoin(Period period, Consumer<Boolean> isInService) {
             note("join");
-            isInService.accept(false);
             time.after(ofSeconds(3), () -> isInService.accept(true));
         }
 
@@ -198,6 +200,7 @@ class ServiceSequenceTest {
                 isServing = false;
                 hasCrashed = event.equals("crashed");
                 shutdown.request("the command has exited");
+                wakeup.wake();
             }
             case "denied", "down", "hanging" -> fault = event;
             case "healed" -> fault = "";
@@ -206,7 +209,6 @@ class ServiceSequenceTest {
             case "hook-healed" -> hooks.outcome = "ACCEPTED";
             default -> throw new IllegalArgumentException(event);
         }
-        wakeup.wake();
     }
 
     /**
@@ -245,7 +247,7 @@ class ServiceSequenceTest {
         Daemon daemon = new Daemon(outcomes);
         host.start("main", () -> {
             if (tool.contains("daemon")) {
-                sequence.watchNotices(daemon, () -> {});
+                sequence.watchNotices(daemon, () -> changes.add(second()));
                 note("exit" + sequence.runDaemon(daemon, Monitoring.none()));
             } else {
                 note("exit" + sequence.leaveOnce(daemon::routes));
@@ -300,11 +302,14 @@ class ServiceSequenceTest {
             daemon hook        | stop@10 terminate@12            | Drained                       | join@0 withdraw@10 drain@10 hook@25 exit0@25
             daemon hook        | stop@10 terminate@22            | Drained                       | join@0 withdraw@10 drain@10 withdraw@22 drain@22 hook@37 exit0@37
             daemon hook        | terminate@10 exited@12          | Drained                       | join@0 withdraw@10 drain@10 hook@12 exit0@12
+            daemon hook        | terminate@10 exited@40          | Presumed                      | join@0 withdraw@10 drain@10 hook@25 exit0@40
             daemon hook        | standby@10 stop@40              | Drained                       | join@0 withdraw@10 drain@10 exit0@40
             daemon hook        | standby@10 terminate@30 stop@40 | Drained                       | join@0 withdraw@10 drain@10 hook@30 exit0@40
             daemon hook        | standby@10 return@30 terminate@31 | Drained                     | join@0 withdraw@10 drain@10 join@30 withdraw@31 drain@31 hook@46
             daemon hook        | standby@10 return@15 stop@30    | Drained                       | join@0 withdraw@10 drain@10 join@15 withdraw@30 drain@30 exit0@45
             daemon hook        | standby@10 stop@12 return@15    | Drained                       | join@0 withdraw@10 drain@10 exit0@25
+            daemon launch keys | standby@10 stop@40              | Drained                       | join@0 launch@3 withdraw@10 exit0@40
+            daemon launch      | hook-down@0 stop@10 hook-healed@11 | Drained                    | join@0 withdraw@10 drain@10 exit0@25
             command hook       | terminate@0                     | Drained                       | withdraw@0 drain@0 hook@15 exit0@15
             command hook       | terminate@0                     | Misconfigured                 | withdraw@0 exit78@0
             daemon launch      | stop@10                         | NeverRegistered               | join@0 launch@3 withdraw@10 exit0@10
@@ -331,6 +336,8 @@ class ServiceSequenceTest {
             daemon hook | down@0 terminate@10 stop@11 healed@50     | join withdraw drain hook exit0 | 65 | 78
             daemon hook | denied@0 terminate@10 stop@11             | join exit75                  | 18   | 19
             daemon hook | down@0 terminate@10 crashed@11            | join exit75                  | 15   | 16
+            daemon hook | down@0 stop@10                            | join exit75                  | 17   | 18
+            daemon hook | stop@10 denied@15 terminate@22            | join withdraw drain exit75   | 34   | 35
             command     | down@0                                    | exit75                       | 7    | 8
             command     | denied@0                                  | exit77                       | 7    | 8
             command hook | terminate@0 hook-denied@0                | withdraw drain exit75        | 25   | 25
@@ -372,6 +379,61 @@ class ServiceSequenceTest {
         run("daemon", "standby@10 return@30 stop@40 terminate@42", "Drained");
 
         assertThat(notices).containsExactly(10L);
+        assertThat(changes).containsExactly(0L, 10L, 30L, 42L);
         assertThat(endings).containsExactly("Drained", "Drained");
+    }
+
+    @Test
+    void aWithdrawalIsNotRetriedAfterTheNoticeHasEnded() {
+        run("daemon", "down@0 standby@10 return@15", "Drained");
+
+        assertThat(attempts).isNotEmpty().allMatch(millis -> millis <= 15_000);
+    }
+
+    private static final List<String> FACTS = List.of(
+            "still be registered",
+            "error: not drained",
+            "--drain-timeout",
+            "could not be confirmed",
+            "stopped waiting",
+            "until the notice ends",
+            "ends with its timeout",
+            "has not left",
+            "could not confirm that the lifecycle hook");
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            daemon           | stop@10                   | Drained       | ''
+            daemon           | hanging@0 stop@10         | Drained       | still be registered
+            daemon           | stop@10                   | TimedOut      | error: not drained
+            daemon           | stop@10                   | Presumed      | could not be confirmed
+            daemon           | stop@10 exited@12         | Drained       | stopped waiting
+            daemon           | standby@10 stop@40        | Drained       | until the notice ends
+            daemon keys      | standby@10 stop@40        | Drained       | until the notice ends
+            daemon hook keys | terminate@10 stop@11      | TimedOut      | --drain-timeout
+            command hook     | terminate@0               | Misconfigured | ends with its timeout, has not left
+            command hook     | terminate@0 hook-denied@0 | Drained       | could not confirm that the lifecycle hook
+            """)
+    void theLogNamesWhatRemainsUncertain(String tool, String events, String outcomes, String expected) {
+        String log = InProcess.logOf(() -> run(tool, events, outcomes));
+
+        assertThat(FACTS.stream().filter(log::contains).collect(Collectors.joining(", ")))
+                .as(log)
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aWaitTellsItsConditionFromTheEndOfThePeriod() {
+        Period lasting = Period.endless(host);
+        Period over = lasting.orUntil(() -> true);
+
+        assertThat(lasting.sleep(DRAIN)).isTrue();
+        assertThat(over.sleep(DRAIN)).isFalse();
+        assertThat(lasting.await(() -> true, DRAIN)).isTrue();
+        assertThat(over.await(() -> false, DRAIN)).isFalse();
+        assertThat(time.elapsed()).isEqualTo(DRAIN);
     }
 }

@@ -64,4 +64,17 @@ class MemberHealthTest {
         assertThat(health.isDrained()).isEqualTo(drained);
         assertThat(health.mayBeRegistered()).isEqualTo(registered || state == State.UNKNOWN);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unavailable, Elb.InternalError,          true",
+        "unavailable, Target.HealthCheckDisabled, false",
+        "unhealthy,   Target.Timeout,             false"
+    })
+    void onlyAnUnknownHealthWithChecksIsWorthAnotherRequest(String word, String reason, boolean isTemporary) {
+        MemberHealth health = MemberHealth.of(MEMBER, word, reason, null);
+
+        assertThat(health.isTemporarilyUnknown()).isEqualTo(isTemporary);
+        assertThat(health.words()).isEqualTo(word + " " + reason);
+    }
 }

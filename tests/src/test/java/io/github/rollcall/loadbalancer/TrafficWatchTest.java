@@ -2,8 +2,11 @@ package io.github.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
 import io.github.rollcall.loadbalancer.internal.PollLoop;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch.Cause;
@@ -13,9 +16,11 @@ import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests when a wait for a load balancer ends, and what it concludes. The scripts are those of {@link ScriptedHealth}. */
 class TrafficWatchTest {
@@ -24,17 +29,21 @@ class TrafficWatchTest {
     /** Without throttling, no pause between two polls is longer than this. */
     private static final int PAUSE = 15;
 
+    /** The values of {@link System#nanoTime()} do not start at zero. */
+    private static final long ORIGIN = Duration.ofDays(1).toNanos();
+
     private Duration now = Duration.ZERO;
     private boolean isCancelled;
+    private Set<Premise> earlyPremises = Set.of();
     private Optional<Duration> knownDelay = Optional.empty();
 
-    private final PollLoop loop = new PollLoop(() -> now.toNanos(), () -> 0.5, pause -> {
+    private final PollLoop loop = new PollLoop(() -> ORIGIN + now.toNanos(), () -> 0.5, pause -> {
         now = now.plus(pause);
         return !isCancelled;
     });
 
     private ScriptedHealth balancer(String script) {
-        return new ScriptedHealth(script, loop.nanoTime());
+        return new ScriptedHealth(script, () -> now.toNanos());
     }
 
     private TrafficWatch watch(ScriptedHealth balancer, Cause cause, Fallback fallback) {
@@ -52,6 +61,11 @@ class TrafficWatchTest {
             @Override
             public Optional<Duration> knownDrainTime() {
                 return knownDelay;
+            }
+
+            @Override
+            public Set<Premise> premises() {
+                return now.compareTo(TrafficRule.VISIBLE_WITHIN) < 0 ? earlyPremises : Set.of();
             }
         };
         return new TrafficWatch(source, cause, fallback, Log.of("test"), loop.nanoTime());
@@ -214,5 +228,32 @@ class TrafficWatchTest {
         assertThat(awaitDrain(watch(balancer, Cause.DEREGISTRATION, Fallback.RETRY)))
                 .isEqualTo(new WaitResult.Cancelled());
         assertThat(balancer.reads).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KEY", "DEREGISTRATION"})
+    void anEarlyAbsenceIsReadAgainOnlyOnceItCanBeTrusted(Cause cause) {
+        earlyPremises = Set.of(Premise.RECENT_REGISTRATION);
+        ScriptedHealth balancer = balancer("0:ABSENT");
+
+        awaitDrain(watch(balancer, cause, Fallback.RETRY));
+
+        assertThat(balancer.reads).containsExactly(0L, 10L);
+    }
+
+    @Test
+    void anEarlyAbsenceDoesNotConfirmItself() {
+        TrafficWatch watch = watch(balancer("0:ABSENT"), Cause.KEY, Fallback.RETRY);
+
+        assertThat(describe(loop.until(TrafficState.DRAINED::equals, watch, Duration.ofSeconds(2))))
+                .isEqualTo("TimedOut UNKNOWN");
+    }
+
+    @Test
+    void anOutageAndAPresumedDrainAreLogged() {
+        String log = InProcess.logOf(
+                () -> awaitDrain(watch(balancer("0:down 5:DRAINING 20:denied"), Cause.KEY, Fallback.IF_DENIED)));
+
+        assertThat(log).containsSubsequence("ServiceUnavailable", "recovered", "deregistration delay");
     }
 }
