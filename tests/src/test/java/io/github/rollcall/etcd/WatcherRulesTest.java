@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,17 +49,25 @@ class WatcherRulesTest extends SimulatedEtcd {
         watching.join();
     }
 
-    private void expect(Object... next) throws InterruptedException {
+    private void expect(Object... next) {
         for (Object report : next) {
-            assertThat(reports.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(report);
+            until(() -> !reports.isEmpty());
+            assertThat(reports.remove()).isEqualTo(report);
         }
     }
 
-    private static void until(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(5)).atMost(LIMIT).until(condition);
+    private void until(Callable<Boolean> condition) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(LIMIT)
+                .failFast(
+                        "the watcher has crashed or is in a loop",
+                        () -> !watching.isAlive() || server.requests().size() > 50)
+                .until(condition);
     }
 
-    private void watchOneKey() throws InterruptedException {
+    private void watchOneKey() {
         server.write("/p/a", "");
         watching.start();
         expect(Map.of("/p/a", 2L));
@@ -123,7 +130,7 @@ class WatcherRulesTest extends SimulatedEtcd {
     }
 
     @Test
-    void aWatchThatAgreesWithItsCheckIsKept() throws InterruptedException {
+    void aWatchThatAgreesWithItsCheckIsKept() {
         watchOneKey();
         server.write("/p/a", "");
         server.write("/p/b", "");
@@ -138,7 +145,7 @@ class WatcherRulesTest extends SimulatedEtcd {
     }
 
     @Test
-    void anIdleWatchIsReplacedAfterItsCheck() throws InterruptedException {
+    void anIdleWatchIsReplacedAfterItsCheck() {
         watchOneKey();
         catchUp();
         expect(CAUGHT_UP);
@@ -148,7 +155,7 @@ class WatcherRulesTest extends SimulatedEtcd {
 
     @ParameterizedTest
     @ValueSource(strings = {"catchUp", "hasReached", "compaction"})
-    void aChangeThatTheWatchMissedIsFound(String trigger) throws InterruptedException {
+    void aChangeThatTheWatchMissedIsFound(String trigger) {
         watchOneKey();
         server.muteWatches();
         server.delete("/p/a");
@@ -161,7 +168,7 @@ class WatcherRulesTest extends SimulatedEtcd {
     }
 
     @Test
-    void anEventOfAnotherClusterIsNotBelieved() throws InterruptedException {
+    void anEventOfAnotherClusterIsNotBelieved() {
         watchOneKey();
         server.replace(2, 8);
         server.write("/p/b", "");
@@ -169,7 +176,7 @@ class WatcherRulesTest extends SimulatedEtcd {
     }
 
     @Test
-    void aFailedCheckIsAProblemAndNotACatchUp() throws InterruptedException {
+    void aFailedCheckIsAProblemAndNotACatchUp() {
         watchOneKey();
         server.refuse("Range", MemoryEtcd.TIMED_OUT);
         catchUp();
