@@ -172,8 +172,11 @@
           <systemPropertyVariables>
             <rollcall.jbang.most>130</rollcall.jbang.most>
           </systemPropertyVariables>
-          <!-- It waits for processes, which need the processors more than its own code does. -->
-          <argLine>-XX:+UseSerialGC -Xmn400m -Xms1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties</argLine>
+          <!--
+            This JVM mostly waits for processes, so the second compiler does not pay for itself. Explicit collections are off
+            because every lbmanager that runs in this JVM requests one, and each would pause all tests for a second or more.
+          -->
+          <argLine>-XX:+UseSerialGC -Xmn600m -Xms1500m -XX:MetaspaceSize=512m -XX:+DisableExplicitGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties</argLine>
         </configuration>
       </plugin>
     </plugins>
