@@ -16,9 +16,11 @@ import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
 import com.github.tomakehurst.wiremock.matching.RequestPatternBuilder;
 import com.github.tomakehurst.wiremock.stubbing.Scenario;
+import com.github.tomakehurst.wiremock.stubbing.StubMapping;
 import com.github.tomakehurst.wiremock.verification.LoggedRequest;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ public final class AwsProxy implements AutoCloseable {
     private final URI aws;
     private final WireMockServer server;
     private final Map<String, Integer> queued = new HashMap<>();
+    private final List<StubMapping> faults = new ArrayList<>();
 
     private final Map<String, URI> routes = new HashMap<>();
 
@@ -54,7 +57,13 @@ public final class AwsProxy implements AutoCloseable {
                 .containerThreads(40)
                 .disableOptimizeXmlFactoriesLoading(true));
         server.start();
-        heal();
+        server.stubFor(any(anyUrl()).atPriority(10).willReturn(aResponse().proxiedFrom(aws.toString())));
+        // moto has no such filters, and no instance with other addresses than it can be asked for by id.
+        server.stubFor(any(anyUrl())
+                .atPriority(9)
+                .withRequestBody(containing("network-interface."))
+                .willReturn(aResponse()
+                        .withBody("<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>")));
     }
 
     /** A proxy before this AWS, which passes everything on. */
@@ -69,17 +78,11 @@ public final class AwsProxy implements AutoCloseable {
 
     /** Passes everything on again. */
     public synchronized void heal() {
-        server.resetMappings();
+        // The other stubs stay, because a call that finds no stub gets a 404.
+        faults.forEach(server::removeStub);
+        faults.clear();
         server.resetScenarios();
         queued.clear();
-        server.stubFor(any(anyUrl()).atPriority(10).willReturn(aResponse().proxiedFrom(aws.toString())));
-        routes.forEach(this::stubRoute);
-        // moto has no such filters, and no instance with other addresses than it can be asked for by id.
-        server.stubFor(any(anyUrl())
-                .atPriority(9)
-                .withRequestBody(containing("network-interface."))
-                .willReturn(aResponse()
-                        .withBody("<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>")));
     }
 
     /** A server that implements some operations in place of moto. */
@@ -98,12 +101,8 @@ public final class AwsProxy implements AutoCloseable {
     /** Sends an operation to another server instead of moto, also after {@link #heal}. Faults still apply. */
     public synchronized AwsProxy route(String operation, URI standIn) {
         routes.put(operation, standIn);
-        stubRoute(operation, standIn);
-        return this;
-    }
-
-    private void stubRoute(String operation, URI standIn) {
         server.stubFor(on(operation).atPriority(8).willReturn(aResponse().proxiedFrom(standIn.toString())));
+        return this;
     }
 
     /** HTTP 400 "Rate exceeded", as AWS throttles. */
@@ -217,11 +216,11 @@ public final class AwsProxy implements AutoCloseable {
         int told = queued.getOrDefault(operation, 0);
         int last = times == ALWAYS ? told : told + times - 1;
         for (int i = told; i <= last; i++) {
-            server.stubFor(on(operation)
+            faults.add(server.stubFor(on(operation)
                     .inScenario(operation)
                     .whenScenarioStateIs(i == 0 ? Scenario.STARTED : "after " + i)
                     .willSetStateTo(times == ALWAYS ? (i == 0 ? Scenario.STARTED : "after " + i) : "after " + (i + 1))
-                    .willReturn(response));
+                    .willReturn(response)));
         }
         queued.put(operation, last + 1);
         return this;
