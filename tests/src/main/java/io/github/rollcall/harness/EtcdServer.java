@@ -29,6 +29,7 @@ public final class EtcdServer implements AutoCloseable {
     private final Tls tls;
     private String initialCluster;
     private Process process;
+    private volatile EtcdJson gateway;
 
     private EtcdServer(String name, boolean withTls, String... more) {
         try {
@@ -131,6 +132,9 @@ public final class EtcdServer implements AutoCloseable {
                 peerUrl(),
                 "--initial-cluster",
                 initialCluster,
+                // The default cost makes each login take a tenth of a second of CPU time.
+                "--bcrypt-cost",
+                "4",
                 "--log-level",
                 "error"));
         command.addAll(more);
@@ -138,6 +142,8 @@ public final class EtcdServer implements AutoCloseable {
         if (tls != null) {
             builder.environment().putAll(tls.etcdEnvironment());
         }
+        // A new client has no connection to the previous process.
+        gateway = new EtcdJson(url(), tls);
         process = Servers.start(builder, initialCluster.contains(",") ? peerPort : port);
     }
 
@@ -263,7 +269,7 @@ public final class EtcdServer implements AutoCloseable {
 
     /** Asks it anything, by the paths of {@link EtcdJson}. */
     public JsonObject ask(String path, JsonObject request) {
-        return new EtcdJson(url(), tls).ask(path, request);
+        return gateway.ask(path, request);
     }
 
     /** The tools' own connection to the etcd that listens there; to be closed. */

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 final class MotoProcess {
     private static final String PROGRAM =
             """
-            import ctypes, logging, os, sys
+            import ctypes, gc, logging, os, sys
             from moto import backends, server, settings
+            from moto.core import utils
             from moto.moto_api._internal import mock_random
             from moto.moto_server.werkzeug_app import create_backend_app
 
@@ -23,6 +24,10 @@ final class MotoProcess {
             backends.list_of_moto_modules = lambda: modules
             for service in "ec2", "elb", "elbv2", "autoscaling", "route53", "iam":
                 create_backend_app(service)
+                if hasattr(utils, "get_service_model"):
+                    utils.get_service_model(service)
+            # Otherwise every server's garbage collector would visit, and thereby copy, all that is loaded.
+            gc.freeze()
             for line in sys.stdin:
                 port, calls = line.split()
                 child = os.fork()

@@ -33,7 +33,8 @@ public interface ToolRun extends AutoCloseable {
     default void awaitSaid(String text, int times) {
         Awaitility.await("'" + text + "' from " + this)
                 .atMost(patience())
-                .pollInterval(Duration.ofMillis(10))
+                // A poll reads the whole log, so a long wait polls less often.
+                .pollInterval((poll, previous) -> Duration.ofMillis(poll < 50 ? 10 : 50))
                 .until(() -> {
                     boolean runs = isAlive();
                     if (count(text) >= times) {
