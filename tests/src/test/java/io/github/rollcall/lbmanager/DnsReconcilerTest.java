@@ -2,6 +2,7 @@ package io.github.rollcall.lbmanager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
@@ -23,6 +24,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Tests the steps that only domain names have: full record sets, TTLs, and the wait for the name servers. */
 class DnsReconcilerTest {
@@ -43,6 +46,7 @@ class DnsReconcilerTest {
     private final class Zone extends LoadBalancerReconcilerTest.InMemory implements DnsApi {
         Duration ttl = DEFAULT_TTL;
         boolean isInSync;
+        boolean mayReadChanges = true;
         Runnable beforeChange = () -> {};
 
         Zone() {
@@ -71,6 +75,17 @@ class DnsReconcilerTest {
 
         @Override
         public boolean isInSync(String changeId) {
+            if (!mayReadChanges) {
+                return AwsErrors.translate(() -> {
+                    throw AwsServiceException.builder()
+                            .statusCode(403)
+                            .awsErrorDetails(AwsErrorDetails.builder()
+                                    .errorCode("AccessDenied")
+                                    .errorMessage("GetChange")
+                                    .build())
+                            .build();
+                });
+            }
             return isInSync;
         }
     }
@@ -230,10 +245,13 @@ class DnsReconcilerTest {
         assertThat(zone.members).extracting(Member::id).containsExactlyElementsOf(ipv4(1, 1));
     }
 
-    @Test
-    void withoutAChangeIdASwitchWaitsAMinuteAndDoesNotTimeOut() {
+    /** An address that is already listed has no change ID. The status of a new address's change cannot be read. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withoutAStatusASwitchWaitsAMinuteAndDoesNotTimeOut(boolean isAlreadyListed) {
         switchTimeout = Duration.ofSeconds(10);
-        listed(ipv4(0, 2));
+        zone.mayReadChanges = false;
+        listed(ipv4(0, isAlreadyListed ? 2 : 1));
         put("single", ipv4(1, 1));
         reconcile();
 

@@ -142,19 +142,6 @@ class Route53LimitsTest extends LbManagerFixture {
     }
 
     @Test
-    void withoutGetChangeAShortTimeoutStillLetsASwitchFinish() {
-        put(www + "/single", List.of("10.0.0.1"));
-        assertThat(lbmanager("--once").run().exit()).isZero();
-        aws.refuse("GetChange", AwsProxy.ALWAYS);
-        put(www + "/single", List.of("10.0.0.2"));
-
-        InProcess.Run run = lbmanager("--once", "--switch-timeout", "1s").run();
-
-        assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(listed()).containsExactly("10.0.0.2");
-    }
-
-    @Test
     void announceIsReadyOnlyWhenTheChangeIsInSync() {
         aws.answer("GetChange", AwsProxy.ALWAYS, PENDING);
         manager();
