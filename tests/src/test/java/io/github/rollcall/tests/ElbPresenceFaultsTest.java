@@ -55,8 +55,13 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
                 case UNAVAILABLE -> aws.unavailable(operation, times);
                 case CUT -> aws.cut(operation, times);
                 case GARBLED -> aws.garble(operation, times);
-                case ANSWER_LOST -> aws.delay(operation, times, Duration.ofSeconds(3));
+                case ANSWER_LOST -> aws.delay(operation, times, Duration.ofMinutes(2));
             }
+        }
+
+        /** Only a lost response needs a short timeout. On a busy machine it would add failures of other calls. */
+        String timeout() {
+            return this == ANSWER_LOST ? "--aws-timeout=4s" : "--aws-timeout=60s";
         }
     }
 
@@ -68,7 +73,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         String web = moto.classic();
         fault.on(aws, "RegisterInstancesWithLoadBalancer", 2);
 
-        comesThrough("--elb", web);
+        comesThrough("--elb", web, fault);
 
         assertThat(moto.members(web)).containsExactly(id);
     }
@@ -78,7 +83,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
         Fault.THROTTLED.on(aws, "RegisterTargets", 2);
 
-        comesThrough("--target-group", api);
+        comesThrough("--target-group", api, Fault.THROTTLED);
 
         assertThat(moto.targets(api)).containsExactly(id + ":8080");
     }
@@ -90,12 +95,11 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         Fault.THROTTLED.on(aws, operation, 1);
         Fault.CUT.on(aws, operation, 1);
 
-        comesThrough(kind.equals("elb") ? "--elb" : "--target-group", name);
+        comesThrough(kind.equals("elb") ? "--elb" : "--target-group", name, Fault.CUT);
     }
 
-    private void comesThrough(String option, String name) {
-        Run run = started(option, name, "--aws-retries", "0", "--aws-timeout", "1s")
-                .says("ready");
+    private void comesThrough(String option, String name, Fault fault) {
+        Run run = started(option, name, "--aws-retries", "0", fault.timeout()).says("ready");
         assertThat(run.count("retrying")).as("%s", run).isEqualTo(1);
         assertThat(run.count("recovered")).as("%s", run).isEqualTo(1);
     }
@@ -105,7 +109,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
     void aDeregistrationThatFailsIsTriedAgain(Fault fault) {
         String web = moto.classic();
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        Run run = started("--elb", web, "--target-group", api, "--aws-retries", "0", "--aws-timeout", "1s")
+        Run run = started("--elb", web, "--target-group", api, "--aws-retries", "0", fault.timeout())
                 .says("ready");
         fault.on(aws, "DeregisterInstancesFromLoadBalancer", 2);
 
