@@ -117,13 +117,14 @@ class EtcdPresenceBench {
     private static Measurements chain(DockerServer docker, EtcdServer etcd, int runs) throws Exception {
         System.err.println("measuring the chain from Docker to AWS");
         Measurements chain = new Measurements();
+        Path jdk = Path.of(System.getProperty("java.home"));
         try (ContainerTargetGroup group = new ContainerTargetGroup();
                 DockerEvents events = new DockerEvents(docker);
                 TlsFront aws = TlsFront.before(group.url()).warmedUp();
-                Run manager = aws.serving(ToolRunner.withoutJbang("LbManager"))
+                Run manager = aws.serving(ToolRunner.withoutJbang("LbManager", jdk))
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                         .start();
-                Run presence = ToolRunner.withoutJbang("EtcdPresence")
+                Run presence = ToolRunner.withoutJbang("EtcdPresence", jdk)
                         .env("DOCKER_HOST", docker.host())
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                         .args("--all", "--announce", "--instance-id", "i-1")

@@ -51,7 +51,13 @@ public final class EtcdLab implements AutoCloseable {
     private final Tls tls;
 
     private EtcdLab(int desired, boolean withTls) {
-        this(Moto.shared(), Moto.name("etcd"), desired, withTls);
+        // Recorded backups name their groups, and a restore is refused if such a group exists. A counter would repeat
+        // these names.
+        this(
+                Moto.shared(),
+                "etcd-" + ThreadLocalRandom.current().nextInt(100_000_000, 1_000_000_000),
+                desired,
+                withTls);
     }
 
     private EtcdLab(Moto moto, String group, int desired, boolean withTls) {
@@ -432,6 +438,11 @@ public final class EtcdLab implements AutoCloseable {
         /** The tool on this node, started in another way. */
         public ToolRunner own(ToolRunner tool) {
             return withAws(tool).args(options(dataDir).toArray(String[]::new));
+        }
+
+        /** Returns the command with this node's AWS endpoint, metadata service and options. */
+        public ToolCommand own(ToolCommand tool) {
+            return tool.aws(aws.url()).on(metadata).args(options(dataDir).toArray(String[]::new));
         }
 
         /** The tool, as a unit starts it before etcd. */

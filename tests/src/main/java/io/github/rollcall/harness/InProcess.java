@@ -35,7 +35,7 @@ import picocli.CommandLine.Command;
  * Runs tools in this process, each with variables, a standard output, a standard error and signals of its own: what
  * is asked of {@link ToolRunner}, where no process is needed. Immutable; the methods that change something give a new one.
  */
-public final class InProcess {
+public final class InProcess implements ToolCommand {
     private static final Map<Path, Class<?>> SCRIPTS = new ConcurrentHashMap<>();
 
     private final Supplier<Tool> tool;
@@ -102,16 +102,19 @@ public final class InProcess {
     }
 
     /** With AWS here. */
+    @Override
     public InProcess aws(URI endpoint) {
         return env("AWS_ENDPOINT_URL", endpoint.toString());
     }
 
     /** On the instance that this service tells of. */
+    @Override
     public InProcess on(MetadataServer metadata) {
         return env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
     }
 
     /** With a variable set, or with {@code null} unset. */
+    @Override
     public InProcess env(String name, String value) {
         Map<String, String> changed = new TreeMap<>(environment);
         if (value == null) {
@@ -123,6 +126,7 @@ public final class InProcess {
     }
 
     /** With these arguments after those it has. */
+    @Override
     public InProcess args(String... more) {
         List<String> longer = new ArrayList<>(args);
         longer.addAll(List.of(more));
@@ -130,11 +134,13 @@ public final class InProcess {
     }
 
     /** Starts it. */
+    @Override
     public Run start() {
         return new Run(tool.get(), environment, args);
     }
 
     /** Runs it to its end. */
+    @Override
     public Run run() {
         Run run = start();
         run.exit();

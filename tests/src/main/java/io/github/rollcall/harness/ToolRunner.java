@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Runs tools as a user does, through {@code ./jbang} and real JBang, as processes whose AWS and metadata service are on
  * loopback and whose environment has nothing of ours in it. Immutable; the methods that change something give a new one.
  */
-public final class ToolRunner {
+public final class ToolRunner implements ToolCommand {
     private static final Path ROOT = Path.of(Objects.requireNonNullElse(System.getenv("ROLLCALL_ROOT"), ".."))
             .toAbsolutePath()
             .normalize();
@@ -57,6 +57,13 @@ public final class ToolRunner {
 
     private static final Map<String, ToolRunner> INSTALLED = new ConcurrentHashMap<>();
 
+    /**
+     * Options for a short-lived JVM in a test that is not about its start. They turn off bytecode verification, which takes a
+     * sixth of the CPU time of a start. Installed commands, bundles, JBang and the tests' own JVM still verify the same classes.
+     */
+    public static final List<String> QUICK_START =
+            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+
     private final List<String> command;
     private final Map<String, String> environment;
 
@@ -87,13 +94,18 @@ public final class ToolRunner {
 
     /** A tool of this checkout by the class of its script, with the options and jars that JBang gives it, but without JBang. */
     public static ToolRunner withoutJbang(String scriptClass) {
-        return withoutJbang(scriptClass, Path.of(System.getProperty("java.home")));
+        return java(scriptClass, Path.of(System.getProperty("java.home")), QUICK_START);
     }
 
-    /** The same on another JDK. @param jdk its home */
+    /** Returns the same tool on the JDK with this home, without {@link #QUICK_START}. */
     public static ToolRunner withoutJbang(String scriptClass, Path jdk) {
+        return java(scriptClass, jdk, List.of());
+    }
+
+    private static ToolRunner java(String scriptClass, Path jdk, List<String> moreOptions) {
         List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
         command.addAll(Scripts.options(scriptClass));
+        command.addAll(moreOptions);
         List<String> jars = classPath(scriptClass).stream().map(Path::toString).toList();
         command.addAll(List.of("-cp", String.join(":", jars), scriptClass));
         return command(command.toArray(String[]::new))
@@ -212,16 +224,35 @@ public final class ToolRunner {
     }
 
     /** With AWS here. */
+    @Override
     public ToolRunner aws(URI endpoint) {
         return env("AWS_ENDPOINT_URL", endpoint.toString());
     }
 
     /** On the instance that this service tells of. */
+    @Override
     public ToolRunner on(MetadataServer metadata) {
         return env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
     }
 
+    /**
+     * Gives {@code ./jbang} and JBang their own caches in a folder. The shared caches have one lock, so a long build there makes
+     * every other test that uses JBang wait.
+     */
+    public ToolRunner withOwnJbangCache(Path folder) throws IOException {
+        Path cache = folder.resolve("cache");
+        Path home =
+                cache.resolve("rollcall").resolve(jbangsOwnJars().getParent().getFileName());
+        if (!Files.exists(home)) {
+            Files.createSymbolicLink(Files.createDirectories(home).resolve("lib"), jbangsOwnJars());
+        }
+        return env("XDG_CACHE_HOME", cache.toString())
+                .env("JBANG_DIR", folder.resolve("jbang").toString())
+                .env("JBANG_CACHE_DIR", null);
+    }
+
     /** With a variable set, or with {@code null} unset. */
+    @Override
     public ToolRunner env(String name, String value) {
         Map<String, String> changed = new TreeMap<>(environment);
         if (value == null) {
@@ -233,6 +264,7 @@ public final class ToolRunner {
     }
 
     /** With these arguments after those it has. */
+    @Override
     public ToolRunner args(String... more) {
         List<String> longer = new ArrayList<>(command);
         longer.addAll(List.of(more));
@@ -252,6 +284,7 @@ public final class ToolRunner {
     }
 
     /** Starts it in the temporary folder, with no standard input. */
+    @Override
     public Run start() {
         return start(Path.of(System.getProperty("java.io.tmpdir")), "");
     }
@@ -316,6 +349,7 @@ public final class ToolRunner {
     }
 
     /** Runs it to its end. */
+    @Override
     public Run run() {
         Run run = start();
         run.exit();

@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +34,10 @@ final class Fleet implements AutoCloseable {
     final String container = Moto.name("app");
     final Path home;
 
-    private final Function<String, ToolRunner> tools;
+    private final Function<String, ToolCommand> tools;
     private final Deque<Runnable> cleanUp = new ArrayDeque<>();
     private final Map<String, String> addresses = new TreeMap<>();
-    private final Map<String, Run> daemons = new TreeMap<>();
+    private final Map<String, ToolRun> daemons = new TreeMap<>();
 
     /**
      * Starts the servers.
@@ -43,7 +45,7 @@ final class Fleet implements AutoCloseable {
      * @param tools returns the command that starts a tool, given its name
      * @param home an empty folder for the tools' files
      */
-    Fleet(Function<String, ToolRunner> tools, Path home) throws IOException {
+    Fleet(Function<String, ToolCommand> tools, Path home) throws IOException {
         this.tools = tools;
         this.home = home;
         Files.createDirectories(stateFolder());
@@ -55,6 +57,11 @@ final class Fleet implements AutoCloseable {
         moto.targetGroup("api", TargetTypeEnum.IP);
     }
 
+    /** Returns a tool of this checkout. Only clustercron needs a process, because its job inherits the standard output. */
+    static ToolCommand currentTool(String name) {
+        return name.equals("clustercron") ? ToolRunner.installed(name) : InProcess.script(name);
+    }
+
     Path stateFolder() {
         return home.resolve("state");
     }
@@ -63,7 +70,7 @@ final class Fleet implements AutoCloseable {
         return home.resolve("clustercron_cache.json");
     }
 
-    ToolRunner tool(String name) {
+    ToolCommand tool(String name) {
         return tools.apply(name)
                 .aws(moto.url())
                 .env("HOME", home.toString())
@@ -72,7 +79,7 @@ final class Fleet implements AutoCloseable {
     }
 
     /** Runs clustercron on the only member of the load balancer, with a job that prints "ran". */
-    Run clustercron(String... options) {
+    ToolRun clustercron(String... options) {
         return tool("clustercron")
                 .args("--instance-id", instance, "-o")
                 .args(options)
@@ -86,7 +93,7 @@ final class Fleet implements AutoCloseable {
         start("lbmanager", tool("lbmanager").args("--policy", "owned", "--resync", "5s"));
         start("elb-presence", tool("elb-presence").args("--elb", "shop", "--instance-id", instance));
         startEtcdPresence();
-        daemons.values().forEach(daemon -> daemon.says("\"ready\""));
+        daemons.values().forEach(daemon -> daemon.awaitSaid("\"ready\"", 1));
         await().until(() -> !moto.targets("api").isEmpty());
     }
 
@@ -98,12 +105,12 @@ final class Fleet implements AutoCloseable {
         start(
                         "etcd-presence",
                         tool("etcd-presence").env("DOCKER_HOST", docker.host()).args("--container", container))
-                .says("\"ready\"");
+                .awaitSaid("\"ready\"", 1);
     }
 
-    private Run start(String name, ToolRunner tool) {
+    private ToolRun start(String name, ToolCommand tool) {
         addresses.put(name, "127.0.0.1:" + Servers.freePort());
-        Run daemon =
+        ToolRun daemon =
                 tool.args("--log-format", "json", "--http", addresses.get(name)).start();
         cleanUp.push(daemon::close);
         daemons.put(name, daemon);
@@ -121,7 +128,7 @@ final class Fleet implements AutoCloseable {
                     .filter(line -> line.contains("\"ready\""))
                     .forEach(line -> interfaces.addJson(name + " log", line));
         }
-        Run status = tool("lbmanager").args("status", "--json").run();
+        ToolRun status = tool("lbmanager").args("status", "--json").run();
         assertThat(status.exit()).as("%s", status).isZero();
         interfaces.addJson("lbmanager status --json", status.out());
     }

@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Checks that every option, subcommand, metric, route and JSON field that a release had still exists. */
+@Order(3)
 class InterfacesTest {
     private static final String COMMAND_LINE = ".* (option|subcommand) .*";
     private static final Map<String, String> SCRIPTS = Map.of(
@@ -31,7 +33,7 @@ class InterfacesTest {
             "publish", "Publish");
 
     /** Returns the command that starts a tool of this checkout. */
-    static ToolRunner current(String tool) {
+    private static ToolRunner current(String tool) {
         return ToolRunner.withoutJbang(SCRIPTS.get(tool));
     }
 

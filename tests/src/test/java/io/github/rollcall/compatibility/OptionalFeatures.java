@@ -8,8 +8,8 @@ import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
-import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.harness.ToolRun;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,7 +41,7 @@ final class OptionalFeatures implements AutoCloseable {
     }
 
     /** The expectation is 50 years, so a recorded job is not overdue when a test reads it. */
-    Run job(String name, String script) {
+    ToolRun job(String name, String script) {
         return clustercron(
                 "--instance-id=" + fleet.instance,
                 "--job=" + name,
@@ -56,7 +56,7 @@ final class OptionalFeatures implements AutoCloseable {
     }
 
     /** Runs clustercron with its store in the bucket. */
-    Run inS3(String... args) {
+    ToolRun inS3(String... args) {
         return fleet.tool("clustercron")
                 .env("ETCDCTL_ENDPOINTS", null)
                 .env("AWS_ENDPOINT_URL_S3", Moto.shared().url().toString())
@@ -66,7 +66,7 @@ final class OptionalFeatures implements AutoCloseable {
     }
 
     /** Runs a job with its store in the bucket. The slot is 50 years long, so it is still the current one when a test reads it. */
-    Run jobInS3(String name, String script) {
+    ToolRun jobInS3(String name, String script) {
         return inS3(
                 "--instance-id=" + fleet.instance,
                 "--job=" + name,
@@ -81,8 +81,8 @@ final class OptionalFeatures implements AutoCloseable {
     }
 
     /** Starts elb-presence for the load balancer {@code shop}, on an instance that follows Auto Scaling. */
-    Run followScaling(MetadataServer metadata) {
-        Run daemon = fleet.tool("elb-presence")
+    ToolRun followScaling(MetadataServer metadata) {
+        ToolRun daemon = fleet.tool("elb-presence")
                 .on(metadata)
                 .args("--elb", "shop", "--leave-on", "scale-in")
                 .start();
@@ -90,7 +90,7 @@ final class OptionalFeatures implements AutoCloseable {
         return daemon;
     }
 
-    Run clustercron(String... args) {
+    ToolRun clustercron(String... args) {
         return fleet.tool("clustercron").args(args).run();
     }
 
@@ -99,7 +99,7 @@ final class OptionalFeatures implements AutoCloseable {
         DockerServer docker = DockerServer.shared();
         docker.runContainer(container, "-p", "80", "--label", "rollcall.announce=alb/us-east-1/shop/multiple");
         cleanUp.push(() -> docker.docker("rm", "-f", container));
-        Run daemon = fleet.tool("etcd-presence")
+        ToolRun daemon = fleet.tool("etcd-presence")
                 .env("DOCKER_HOST", docker.host())
                 .args("--container", container, "--announce", "--dns", "svc.example.com")
                 .args("--instance-id", INSTANCE, "--host-ip", "10.0.0.7")
@@ -119,7 +119,7 @@ final class OptionalFeatures implements AutoCloseable {
     }
 
     /** Returns etcd-aws-cluster on the group's first instance, with the bucket as its store. */
-    ToolRunner clusterTool(EtcdLab lab) {
+    ToolCommand clusterTool(EtcdLab lab) {
         return lab.nodes()
                 .get(0)
                 .own(fleet.tool("etcd-aws-cluster"))
@@ -130,7 +130,7 @@ final class OptionalFeatures implements AutoCloseable {
 
     /** Starts etcd with the parameters that the tool writes. */
     void startCluster(EtcdLab lab, String... options) {
-        Run start = clusterTool(lab)
+        ToolRun start = clusterTool(lab)
                 .args("--output", lab.nodes().get(0).parameters.toString())
                 .args(options)
                 .start();
@@ -144,11 +144,11 @@ final class OptionalFeatures implements AutoCloseable {
         startCluster(lab);
         lab.write(DATA);
         succeeded(clusterTool(lab).args("--backup").run());
-        Run watch = clusterTool(lab)
+        ToolRun watch = clusterTool(lab)
                 .args("--watch", "--leave-on", "spot", "--http", watchAddress)
                 .start();
         cleanUp.push(watch::close);
-        watch.says("watch: started");
+        watch.awaitSaid("watch: started", 1);
         return lab;
     }
 
@@ -175,7 +175,7 @@ final class OptionalFeatures implements AutoCloseable {
                 succeeded(clustercron("--check", "--json", "--instance-id=" + fleet.instance, "elb", "web")));
     }
 
-    static String succeeded(Run run) {
+    static String succeeded(ToolRun run) {
         assertThat(run.exit()).as("%s", run).isZero();
         return run.out();
     }

@@ -46,6 +46,7 @@ final class ReleasedTools {
         assertThat(exit).as("%s", messages).isZero();
         return ToolRunner.command(
                         Path.of(System.getProperty("java.home"), "bin/java").toString())
+                .args(ToolRunner.QUICK_START.toArray(String[]::new))
                 .args("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, scriptClass);
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonParser;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.DockerServer;
-import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class StoredDataTest {
 
     @BeforeEach
     void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(InterfacesTest::current, home);
+        fleet = new Fleet(Fleet::currentTool, home);
     }
 
     @AfterEach
@@ -51,7 +51,7 @@ class StoredDataTest {
         }
         keys(release, STATE + "managed/").forEach(fleet.etcd::put);
 
-        Run run = once("--policy", "owned");
+        ToolRun run = once("--policy", "owned");
 
         assertThat(fleet.moto.targets("api")).as("%s", run).containsExactly("10.0.0.9:80");
     }
@@ -78,7 +78,7 @@ class StoredDataTest {
     private void assertRemovalsAreSuspended(Release release) throws IOException {
         register("10.0.0.9");
 
-        Run run = once();
+        ToolRun run = once();
 
         assertThat(run.err()).contains(keys(release, STATE).get(STATE + "cluster"), "--accept-reset");
         assertThat(fleet.moto.targets("api")).containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.9:80");
@@ -90,7 +90,7 @@ class StoredDataTest {
         Map<String, String> slots = keys(release, "/clustercron/");
         slots.forEach(fleet.etcd::put);
 
-        Run run = fleet.clustercron(Fleet.SLOT);
+        ToolRun run = fleet.clustercron(Fleet.SLOT);
 
         assertThat(run.exit()).as("%s", run).isEqualTo(1);
         assertThat(run.out()).isEmpty();
@@ -103,7 +103,7 @@ class StoredDataTest {
     void clustercronOpensTheCacheOfTheRelease(Release release) throws IOException {
         Files.copy(release.recorded().resolve("clustercron_cache.json"), fleet.cacheFile());
 
-        Run run = fleet.clustercron("-c");
+        ToolRun run = fleet.clustercron("-c");
 
         assertThat(run.out()).as("%s", run).isEqualTo("ran\n");
         assertThat(run.err()).isEmpty();
@@ -129,7 +129,7 @@ class StoredDataTest {
         assertThat(fleet.etcd.all("/containers/")).isEqualTo(stored);
     }
 
-    private Run once(String... options) {
+    private ToolRun once(String... options) {
         return fleet.tool("lbmanager").args("--once").args(options).run();
     }
 

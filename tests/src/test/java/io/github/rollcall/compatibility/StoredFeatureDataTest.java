@@ -39,7 +39,7 @@ class StoredFeatureDataTest {
 
     @BeforeEach
     void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(InterfacesTest::current, home);
+        fleet = new Fleet(Fleet::currentTool, home);
         features = new OptionalFeatures(fleet);
     }
 

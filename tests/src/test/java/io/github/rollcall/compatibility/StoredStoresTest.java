@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class StoredStoresTest {
 
     @BeforeEach
     void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(InterfacesTest::current, home);
+        fleet = new Fleet(Fleet::currentTool, home);
         features = new OptionalFeatures(fleet);
     }
 
@@ -56,7 +56,7 @@ class StoredStoresTest {
                 parse(succeeded(features.inS3("history", "--json", "nightly"))).get("runs"),
                 json(release, "job-store-history.json").get("runs"));
         for (String job : List.of("nightly", "paused")) {
-            Run skipped = features.jobInS3(job, "echo again");
+            ToolRun skipped = features.jobInS3(job, "echo again");
             assertThat(skipped.exit()).as("%s", skipped).isEqualTo(1);
             assertThat(skipped.out()).isEmpty();
         }
@@ -100,7 +100,7 @@ class StoredStoresTest {
         Path file = fleet.stateFolder().resolve("target-lifecycle-state");
         Files.copy(release.recorded().resolve(file.getFileName()), file);
         try (MetadataServer metadata = MetadataServer.of(OptionalFeatures.INSTANCE, "10.0.0.7")) {
-            features.followScaling(metadata).says("Standby");
+            features.followScaling(metadata).awaitSaid("Standby", 1);
             assertThat(file).exists();
 
             metadata.targetState("InService");
