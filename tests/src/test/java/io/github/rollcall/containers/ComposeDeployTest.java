@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs examples/compose/deploy.sh with the real Compose. {@link DeployInterruptionTest} interrupts it at every step. */
+@Order(3)
 class ComposeDeployTest {
     private static final String FAST = "healthcheck: {interval: 500ms, timeout: 20s}, stop_grace_period: 1s";
 

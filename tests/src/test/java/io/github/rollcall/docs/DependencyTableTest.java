@@ -20,15 +20,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Uses each part of the library with exactly the dependencies that its row in {@code docs/library.md} names. */
-@Execution(ExecutionMode.SAME_THREAD)
+@Order(3)
 class DependencyTableTest {
     private static final String ANY_AWS_CALL = "Any AWS call";
 
@@ -69,6 +68,7 @@ class DependencyTableTest {
                         .collect(Collectors.joining("\n//DEPS ", "//DEPS ", "\nclass Empty {}\n")));
         Run jars = ToolRunner.tool("info")
                 .args("classpath", "--deps-only", script.toString())
+                .withOwnJbangCache(folder)
                 .run();
         assertThat(jars.exit()).as("%s", jars).isZero();
         String classes = DependencyProbe.class
@@ -77,6 +77,7 @@ class DependencyTableTest {
                 .getLocation()
                 .getPath();
         return ToolRunner.command(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1")
+                .args(ToolRunner.QUICK_START.toArray(String[]::new))
                 .args("-XX:+UseSerialGC", "-cp", jars.out().strip() + ":" + classes, DependencyProbe.class.getName())
                 .args("--aws-timeout=60s")
                 .aws(moto.url());

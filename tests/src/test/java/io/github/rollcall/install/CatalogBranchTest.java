@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code publish --git} with a local repository and a local server that serves the files of its branches. */
+@Order(3)
 class CatalogBranchTest extends GitScene {
     private Path fork;
     private Path remote;

@@ -3,16 +3,19 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that {@code ./jbang} runs the unmodified scripts of earlier releases. */
 class EarlierReleasesTest {
@@ -32,17 +35,46 @@ class EarlierReleasesTest {
         ToolRunner.built();
         Path repository =
                 Servers.linkRepositoryWithout("io/github/rollcall/rollcall/" + version, folder.resolve("repository"));
-        return ToolRunner.command(checkout.resolve("jbang").toString())
-                .env("JBANG_REPO", repository.toString())
-                .env("JBANG_DIR", folder.resolve("jbang").toString());
+        return jbang(checkout).env("JBANG_REPO", repository.toString());
     }
 
+    private ToolRunner jbang(Path checkout) throws IOException {
+        return ToolRunner.command(checkout.resolve("jbang").toString()).withOwnJbangCache(folder);
+    }
+
+    @Test
+    void thePinnedLibraryIsBuiltOnceFromItsCommit() throws IOException {
+        assertIsBuiltOnce(Release.V0_1_0);
+    }
+
+    @Tag(Tier.LONG)
     @ParameterizedTest
-    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63", "0.4.0, ade9cbc5"})
-    void thePinnedLibraryIsBuiltOnceFromItsCommit(String version, String commit) throws IOException {
+    @EnumSource(from = "V0_2_0")
+    void theLaterLibrariesAreBuiltOnceFromTheirCommits(Release release) throws IOException {
+        assertIsBuiltOnce(release);
+    }
+
+    /** {@code tests/run} has built these libraries from their commits. */
+    @ParameterizedTest
+    @EnumSource(from = "V0_2_0")
+    void theScriptsOfALaterReleaseRunOnItsLibrary(Release release) throws IOException {
+        assertThat(release.library()).exists();
+
+        assertThat(runScripts(release, jbang(ToolRunner.root()))).doesNotContain("installing Rollcall");
+    }
+
+    private void assertIsBuiltOnce(Release release) throws IOException {
+        String log = runScripts(release, jbangWithout(release.toString(), ToolRunner.root()));
+
+        assertThat(log).contains("installing Rollcall " + release + " from commit " + release.commit());
+    }
+
+    /** Runs an operator script and then a tool of the release, and returns what the first run logged. */
+    private String runScripts(Release release, ToolRunner jbang) throws IOException {
+        String version = release.toString();
+        String commit = release.commit();
         Path tool = fileAt(commit, "scripts/ClusterCron.java", folder);
         Path operatorScript = fileAt(commit, "examples/operator/drain-node.java", folder);
-        ToolRunner jbang = jbangWithout(version, ToolRunner.root());
 
         Run first = jbang.args(operatorScript.toString(), "--help").run();
         Run second = jbang.args(tool.toString(), "--version")
@@ -51,7 +83,6 @@ class EarlierReleasesTest {
 
         assertThat(first.exit()).as("%s", first).isZero();
         assertThat(first.out()).contains("Usage: drain-node");
-        assertThat(first.errWithBuilding()).contains("installing Rollcall " + version + " from commit " + commit);
         assertThat(second.out()).as("%s", second).startsWith("clustercron " + version);
         assertThat(second.errWithBuilding()).doesNotContain("installing Rollcall");
         if (version.matches("0\\.[12]\\..*")) {
@@ -59,6 +90,7 @@ class EarlierReleasesTest {
                     .as("a release before 0.3.0 needs the variable itself, to pass it on to its command")
                     .contains("Picked up JAVA_TOOL_OPTIONS: -Dapp=1");
         }
+        return first.errWithBuilding();
     }
 
     @Test

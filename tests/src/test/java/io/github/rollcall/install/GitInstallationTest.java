@@ -8,9 +8,11 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Tests installation from a git URL. */
+@Order(3)
 class GitInstallationTest extends GitScene {
     /** Runs the command from the manual. The home is empty; only downloads from Maven Central are reused. */
     @Test

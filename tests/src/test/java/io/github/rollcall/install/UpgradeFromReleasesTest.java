@@ -2,6 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
@@ -11,15 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests upgrade and removal of commands that the real installer of an earlier release installed. The commands {@code one} and
  * {@code two} are the installer itself, which is small and needs no training.
  */
+@Order(3)
 class UpgradeFromReleasesTest {
     @TempDir
     private Path folder;
@@ -36,13 +39,17 @@ class UpgradeFromReleasesTest {
         return checkout;
     }
 
-    private void installWithRelease(String commit, String... arguments) throws IOException {
+    private void installWithRelease(Release release, String... arguments) throws IOException {
         String jbang = ToolRunner.root().resolve("jbang").toString();
-        Path script = EarlierReleasesTest.fileAt(commit, "scripts/Install.java", folder);
-        Path checkout = checkout("earlier", jbang + " --quiet info tools " + script);
-        ToolRunner.built();
+        Path script = EarlierReleasesTest.fileAt(release.commit(), "scripts/Install.java", folder);
+        // JBang is asked only once, because both commands are the same script.
+        String describe = "sh -c '[ -s $0 ] || %s --quiet info tools %s >$0; cat $0' %s";
+        Path checkout = checkout("earlier", describe.formatted(jbang, script, folder.resolve("description")));
+        // This builds a missing library under the shared lock.
+        release.library();
         Run run = ToolRunner.command(jbang, script.toString(), "--from", checkout.toString(), "--to", bin().toString())
                 .args(arguments)
+                .withOwnJbangCache(folder)
                 .run();
         assertThat(run.exit()).as("%s", run).isZero();
     }
@@ -71,9 +78,9 @@ class UpgradeFromReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, 92bd474", "0.2.0, 1c1189c9", "0.3.0, 8a42be63", "0.4.0, ade9cbc5"})
-    void removalAndUpgradeLeaveNothingBehind(String release, String commit) throws IOException {
-        installWithRelease(commit, "one", "two");
+    @EnumSource
+    void removalAndUpgradeLeaveNothingBehind(Release release) throws IOException {
+        installWithRelease(release, "one", "two");
         Path oldLauncher = Programs.copy(bin().resolve("two"), folder.resolve("old-two"));
 
         install("--remove", "one");
@@ -92,7 +99,7 @@ class UpgradeFromReleasesTest {
     @Test
     void theLibDirOfTheFirstReleaseIsFoundWithoutTheOption() throws IOException {
         Path custom = folder.resolve("usr/custom lib");
-        installWithRelease("92bd474", "one", "two", "--lib-dir", custom.toString());
+        installWithRelease(Release.V0_1_0, "one", "two", "--lib-dir", custom.toString());
 
         install("--remove", "one");
         install("two");

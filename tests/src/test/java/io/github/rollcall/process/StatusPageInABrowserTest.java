@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,6 +27,7 @@ import org.openqa.selenium.interactions.Actions;
 
 /** The page as a person sees it. */
 @Execution(ExecutionMode.SAME_THREAD) // One browser for all.
+@Order(3)
 class StatusPageInABrowserTest {
     private static Browser browser;
 

@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Interrupts the real scripts and runs them again. {@link InterruptedScriptsTest} has the full table on a simulated clock. */
 @Tag(Tier.SLOW)
+@Order(3)
 class ShippedScriptsTest {
     private static final String FIRST = "10.0.0.1";
     private static final String SECOND = "10.0.0.2";

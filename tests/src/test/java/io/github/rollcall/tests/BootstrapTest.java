@@ -185,7 +185,10 @@ class BootstrapTest {
         Run log = ToolRunner.command("git", "log", "-1", "--format=%h").start(checkout, "");
         assertThat(log.exit()).as("%s", log).isZero();
         String repository = repositoryWithout(OURS);
-        ToolRunner start = beforeAnInstalledJbang(checkout).args("elb-presence").env("JBANG_REPO", repository);
+        ToolRunner start = beforeAnInstalledJbang(checkout)
+                .args("elb-presence")
+                .withOwnJbangCache(folder)
+                .env("JBANG_REPO", repository);
 
         Run a = start.start();
         Run b = start.start();

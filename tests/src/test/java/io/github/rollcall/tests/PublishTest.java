@@ -97,6 +97,7 @@ class PublishTest extends ElbPresenceScene {
                     .env("JBANG_DIR", home.resolve(".jbang").toString())
                     .env("JBANG_REPO", home.resolve("repository").toString())
                     .env("XDG_CACHE_HOME", null)
+                    .env("JBANG_CACHE_DIR", null)
                     .env("JBANG_NO_VERSION_CHECK", "true");
             ToolRunner jbang = bare.args(command.toString())
                     .env("JBANG_JAVA_OPTIONS", "-Dhttp.proxyHost=%s -Dhttp.proxyPort=%d".formatted(host, port));
