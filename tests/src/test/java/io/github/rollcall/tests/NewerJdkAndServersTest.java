@@ -33,6 +33,10 @@ class NewerJdkAndServersTest {
         List<String> tests = new ArrayList<>(List.of("execute", "--scan-classpath=target/test-classes"));
         tests.addAll(List.of("--details=summary", "--disable-banner", "--fail-if-no-tests"));
         tests.add("--config=junit.jupiter.execution.parallel.config.fixed.parallelism=" + THREADS);
+        if (Tier.current() != Tier.ALL) {
+            // The campaigns combine steps that other tests run on the newer servers one by one.
+            tests.add("--exclude-classname=.*CampaignTest");
+        }
         if (newerJdk) {
             tests.add("--include-tag=each-jdk");
         }
