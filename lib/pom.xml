@@ -152,6 +152,10 @@
     <!-- What tests/run adds to the compiler: 2.42.0 is the last Error Prone that runs on JDK 17. -->
     <profile>
       <id>checks</id>
+      <properties>
+        <!-- tests/run narrows this to the exempt files, because NewCodeTest applies stricter checks to the others. -->
+        <rollcall.checked>**/*.java</rollcall.checked>
+      </properties>
       <build>
         <!-- Beside a build that goes on at the same time. -->
         <directory>${project.basedir}/target/checks</directory>
@@ -161,7 +165,9 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <fork>true</fork>
+              <includes>${rollcall.checked}</includes>
               <compilerArgs combine.children="append">
+                <arg>-implicit:none</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- What costs a user something is an error; what is a matter of taste is off. -->

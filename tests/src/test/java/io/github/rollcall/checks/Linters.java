@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +25,9 @@ final class Linters {
 
     /** Every default check applies except one, because a JBang script is in the default package. */
     private static final String ERROR_PRONE = "-Xplugin:ErrorProne -Xep:DefaultPackage:OFF";
+
+    /** Matches an at sign and a lowercase letter after white space, unless only a comment's margin precedes them. */
+    private static final Pattern TAG_AFTER_TEXT = Pattern.compile("^(?!\\s*(/\\*)?\\*?\\s*@[a-z][^@]*$).*\\s@[a-z]");
 
     private Linters() {}
 
@@ -41,6 +45,17 @@ final class Linters {
     /** Runs Error Prone's default checks. */
     static Run tests(List<String> files, Path classes) throws IOException {
         return javac(files, classes, ERROR_PRONE + " -Xep:NullAway:OFF");
+    }
+
+    /** Returns the files in which Checkstyle can have a finding. Its parser is too slow to run it on all files. */
+    static List<String> withPossibleBlockTag(List<String> files) throws IOException {
+        List<String> candidates = new ArrayList<>();
+        for (String file : files) {
+            if (Files.readAllLines(ToolRunner.root().resolve(file)).stream().anyMatch(TAG_AFTER_TEXT.asPredicate())) {
+                candidates.add(file);
+            }
+        }
+        return candidates;
     }
 
     /** Runs Checkstyle. */

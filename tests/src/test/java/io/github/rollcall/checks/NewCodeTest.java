@@ -55,7 +55,8 @@ class NewCodeTest {
         List<String> files = new ArrayList<>(CodeFiles.newSource());
         files.addAll(CodeFiles.newTests());
 
-        PassedFiles.check("javadoc", files, changed -> assertClean(Linters.javadoc(changed)));
+        PassedFiles.check(
+                "javadoc", Linters.withPossibleBlockTag(files), changed -> assertClean(Linters.javadoc(changed)));
     }
 
     @Test
@@ -113,8 +114,7 @@ class NewCodeTest {
                         folder.resolve("Faulty.java"),
                         """
                 @org.jspecify.annotations.NullMarked
-                class Faulty {
-                    /** Returns a name. @return the name */
+                class Faulty { /** Returns a name. @return the name */
                     String name() {
                         int count = 1;
                         return null;
@@ -130,7 +130,7 @@ class NewCodeTest {
         assertRejected(Linters.source(java, folder), "[NullAway]");
         assertRejected(Linters.source(raw, folder), "[rawtypes]");
         assertRejected(Linters.tests(java, folder), "[UnusedVariable]");
-        assertRejected(Linters.javadoc(java), "[JavadocBlockTagLocation]");
+        assertRejected(Linters.javadoc(Linters.withPossibleBlockTag(java)), "[JavadocBlockTagLocation]");
         assertRejected(Linters.shell(shell), "SC2086");
     }
 
