@@ -14,6 +14,7 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -207,8 +208,13 @@ public final class InProcess implements ToolCommand {
 
         @Override
         public int exit() {
+            return exit(PATIENCE);
+        }
+
+        /** Returns the exit code, and fails if the tool does not exit within this time. */
+        public int exit(Duration patience) {
             try {
-                return code.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                return code.get(patience.toSeconds(), TimeUnit.SECONDS);
             } catch (TimeoutException e) {
                 throw new IllegalStateException("does not end: " + this, e);
             } catch (ExecutionException e) {

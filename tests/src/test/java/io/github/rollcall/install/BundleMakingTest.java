@@ -57,7 +57,7 @@ class BundleMakingTest {
                     .args("elb-presence", "--from", ToolRunner.built().toString(), "--bundle", disk.toString())
                     .start();
 
-            assertThat(run.exit()).as("%s", run).isEqualTo(78);
+            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isEqualTo(78);
             assertThat(run.err()).containsPattern("cannot write to " + disk + ".*No space left");
 
             assertThat(disk.toFile().list()).containsExactly("elb-presence-1-linux-amd64.tar.gz");

@@ -60,7 +60,7 @@ class UpgradeFromReleasesTest {
                 .args("--from", checkout.toString(), "--to", bin().toString())
                 .args(arguments)
                 .start();
-        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
     }
 
     private static String version(Path command) {

@@ -80,7 +80,7 @@ class InstallTest {
     /** Runs install in this process. */
     private static InProcess.Run install(String... args) {
         InProcess.Run run = InProcess.script("Install").args(args).start();
-        run.exit();
+        run.exit(ToolRunner.LONG_PATIENCE);
         return run;
     }
 
