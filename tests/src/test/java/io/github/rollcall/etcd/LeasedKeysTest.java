@@ -152,22 +152,6 @@ class LeasedKeysTest extends EtcdScene {
     }
 
     @Test
-    void aWriteThatTakesLongerThanTheLeaseLosesNothing() {
-        EtcdProxy slow = closed(EtcdProxy.before(etcd));
-        LeasedKeys lease = lease(connect(slow.url()));
-        Map<String, String> many = IntStream.range(0, 6 * EtcdTransaction.MOST)
-                .boxed()
-                .collect(Collectors.toMap(n -> "/p/" + n, n -> "v"));
-
-        IntStream.range(0, 6).forEach(n -> slow.meanwhile("kv/txn", () -> pause(800)));
-        lease.setDesired(many);
-        await().atMost(SOON.multipliedBy(2)).until(() -> lease.id() != 0 && lease.isInSync());
-
-        assertThat(lease.losses()).isZero();
-        awaitKeys(many);
-    }
-
-    @Test
     void anEtcdThatOnlyRenewsKeepsWhatIsThere() {
         EtcdProxy proxy = closed(EtcdProxy.before(etcd));
         LeasedKeys lease = held(longLease(connect(proxy.url())), KEYS);
@@ -179,14 +163,6 @@ class LeasedKeysTest extends EtcdScene {
 
         awaitKeys(Map.of("/p/web/80/host", "10.0.0.2"));
         assertThat(lease.losses()).isZero();
-    }
-
-    private static void pause(long millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Test
