@@ -27,6 +27,9 @@ public final class ScriptedHealth implements LoadBalancer {
     /** The second of each request for the deregistration delay. */
     public final List<Long> delayReads = new ArrayList<>();
 
+    /** The second of each request for a registration. */
+    public final List<Long> registrations = new ArrayList<>();
+
     /** The deregistration delay in seconds, or an error. */
     public String delay = "60";
 
@@ -107,6 +110,7 @@ public final class ScriptedHealth implements LoadBalancer {
 
     @Override
     public void register(List<Member> members) {
+        registrations.add(second());
         unlessError(change);
     }
 

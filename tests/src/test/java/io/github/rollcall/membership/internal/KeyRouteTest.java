@@ -2,6 +2,7 @@ package io.github.rollcall.membership.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.SampleOccasion;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
@@ -78,6 +79,7 @@ class KeyRouteTest {
 
     private final class Aws implements MemberSource {
         final Map<String, ScriptedHealth> classic = new HashMap<>();
+        Set<Member> listed = Set.of();
         int addressReads;
 
         /** The response to GetChange: {@code pending}, {@code in-sync}, or an error. */
@@ -95,7 +97,7 @@ class KeyRouteTest {
         @Override
         public Optional<Set<Member>> addresses(BalancerKey name) {
             addressReads++;
-            return Optional.of(Set.of());
+            return Optional.of(listed);
         }
 
         @Override
@@ -247,5 +249,39 @@ class KeyRouteTest {
 
         assertThat(api.reads).hasSizeBetween(1, mostReads);
         assertThat(name(observer.awaitDrain(List.of(API), TIMEOUT, period))).isEqualTo(expected);
+    }
+
+    @Test
+    void anAdditionThatCannotBeObservedIsPresumedWithAWarning() {
+        aws.listed = Set.of(NAME.member());
+        aws.changeStatus = "denied";
+
+        String log = InProcess.logOf(() ->
+                assertThat(observer.awaitInService(List.of(NAME), until(600))).isTrue());
+
+        assertThat(time.elapsed()).isGreaterThan(Propagation.USUAL_TIME);
+        assertThat(log).containsOnlyOnce("name servers").contains("could not confirm");
+    }
+
+    @Test
+    void aMemberThatCannotGetTrafficIsReportedOnce() {
+        aws.add("api", "0:INITIAL 5:UNUSED");
+
+        String log = InProcess.logOf(() -> observer.awaitInService(List.of(API, key("gone")), until(100)));
+
+        assertThat(log)
+                .containsOnlyOnce("receives no traffic")
+                .containsOnlyOnce("does not exist")
+                .doesNotContain("still registered");
+    }
+
+    @Test
+    void aPromptDrainLogsNoWarning() {
+        aws.add("api", "0:UNUSED 20:DRAINING 60:ABSENT");
+        keys.members = Optional.of(Set.of(API));
+
+        String log = InProcess.logOf(() -> route(true).observe(period, TIMEOUT, SampleOccasion.HOOK));
+
+        assertThat(log).contains("drained members=1").doesNotContain("warning");
     }
 }
