@@ -29,7 +29,7 @@ final class TargetRegistration implements Activity {
         UNREGISTERED,
         /** This process has left the target, so a health that still reads as registered is out of date. */
         RETURNING,
-        /** The instance may be registered: the first health can predate a deregistration, or a response was lost. */
+        /** AWS shows the instance as registered, but the first health can predate a deregistration. */
         UNCERTAIN,
         /** AWS has accepted a registration. */
         ACCEPTED,
@@ -166,15 +166,8 @@ final class TargetRegistration implements Activity {
             String why = stage == Stage.SEEN ? "was removed by another client" : "registration not visible yet";
             target.log().warn(why + "; registering again", "member", target.member());
         }
-        try {
-            if (!target.register(period)) {
-                return false;
-            }
-        } catch (RollcallException e) {
-            if (e.isTransient() && stage == Stage.UNREGISTERED) {
-                stage = Stage.UNCERTAIN;
-            }
-            throw e;
+        if (!target.register(period)) {
+            return false;
         }
         stage = stage == Stage.SEEN ? stage : Stage.ACCEPTED;
         lastRegisteredAt = period.nanoTime();
