@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of {@code takeOut}, {@code putBack} and {@code whileOut}, on a simulated clock. */
@@ -293,7 +294,9 @@ class OutingsTest {
     void aFolderThatCannotBeWrittenCausesOnlyAWarning() throws IOException {
         Files.writeString(folder.resolve("state"), "");
 
-        assertEnds(patch("i-1"), 0, "XDG_STATE_HOME");
+        Result run = patch("i-1");
+        assertEnds(run, 0);
+        assertThat(run.err()).containsOnlyOnce("XDG_STATE_HOME");
         assertEnds(failToPatch(), 3, "Registration.of(\"tg/api\", \"i-1\", 8080)");
     }
 
@@ -464,5 +467,85 @@ class OutingsTest {
     @Test
     void aSuccessfulPatchLogsNoWarning() {
         assertThat(patch("i-1").err()).doesNotContain("warning", "earlier run");
+    }
+
+    @Test
+    void nothingIsTakenOutIfOneLoadBalancerCannotBeLookedUp() {
+        List<Registration> both = List.of(Registration.of("tg/api", "i-1"), Registration.of("tg/nope", "i-1"));
+
+        assertEnds(
+                world.run(rc -> rc.whileOut(both, TIMEOUT, () -> seen.add(null))), 78, "tg/nope cannot be looked up");
+
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+        assertEnds(world.run(rc -> rc.members("tg/nope")), 78, "tg/nope: ");
+    }
+
+    @Test
+    void aRecordIsIgnoredOnlyIfItsLoadBalancerIsKnownToBeGone() {
+        Balancer green = aws.targetGroup("green").with("i-1", "i-2");
+        failToPatch();
+        aws.delete(green);
+        aws.deny("DescribeTargetGroups");
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 77, "tg/api cannot be looked up");
+
+        aws.heal();
+
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 0, "no longer exists");
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Throttling, 0", "ServiceUnavailable, 69"})
+    void aSearchIsRetriedOnlyWhileAwsThrottles(String error, int exit) {
+        aws.fail("DescribeTargetGroups", error, Duration.ofSeconds(30));
+
+        assertEnds(world.run(rc -> rc.registrations("i-1", "")), exit);
+    }
+
+    @Test
+    void aWordThatIsNoInstanceAndNoAddressIsRefused() {
+        assertEnds(patch("web-1"), 64, "web-1");
+        assertEnds(world.run(rc -> rc.registrations("10.0.0.1", "")), 0);
+    }
+
+    @Test
+    void aTakeOutWarnsOnlyIfTheInstanceIsUnknown() {
+        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+
+        assertThat(world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT))
+                        .err())
+                .doesNotContain("nothing was taken out");
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-9", ""), TIMEOUT)), 0, "nothing was taken out");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 600})
+    void aFailedDrainDoesNotRegisterAListedMemberThatWasLeftOut(int secondsLater) {
+        killAfter("DeregisterTargets");
+        patch("i-1");
+        world.simulation.sleep(Duration.ofSeconds(secondsLater));
+        aws.deny("DeregisterTargets");
+
+        assertEnds(world.run(rc -> rc.whileOut(rc.leftOut("tg/api"), TIMEOUT, () -> {})), 77, "earlier run");
+
+        assertThat(aws.calls("RegisterTargets")).isEmpty();
+    }
+
+    @Test
+    void aPatchDoesNotUndoATakeOutThatIsStillDraining() {
+        killAfter("DeregisterTargets");
+        world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT));
+        world.simulation.sleep(Duration.ofSeconds(20));
+
+        assertEnds(patch("i-1"), 0, "already draining");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aRefusalDescribesOnlyTheOtherMembers() {
+        api.failHealthChecks("i-2");
+
+        assertThat(patch("i-1").err()).contains("i-2:8080 is out of service").doesNotContain("i-1:8080 is in service");
     }
 }
