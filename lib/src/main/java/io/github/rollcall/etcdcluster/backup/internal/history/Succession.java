@@ -143,7 +143,6 @@ public final class Succession {
                 .flatMap(store::of)
                 .filter(parent -> isFirst && parent.group().isElsewhereThan(own.group()));
         return store.all().stream()
-                .filter(other -> !other.isSameHistoryAs(own))
                 .filter(other -> current.contains(other) || origin.equals(Optional.of(other)))
                 .filter(other -> other.group().isKnown()
                         ? !other.group().isSameAs(own.group())
