@@ -386,7 +386,7 @@ class StoreRulesTest {
                     "cron/slots/" + key, seconds.get(0), clock.instant().minusSeconds(seconds.get(1))));
             putClaim("cron/slots/report/2020-01-01Tno-time", 60, Instant.EPOCH);
             bucket.put(
-                    "cron/slots/report/2020-01-01Tforeign",
+                    "cron/slots/report/2020-01-01Tanother-program",
                     "text",
                     clock.instant().minusSeconds(999_999));
             run("i-1");

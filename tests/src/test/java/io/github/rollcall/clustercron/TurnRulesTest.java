@@ -33,13 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests whether the node i-2 takes a job, for each result of the election. The job has no command, so taking it exits with 0. */
+/** Tests whether the node i-2 takes a job, for each result of the election. Taking a job without a command exits with 0. */
 class TurnRulesTest {
     private static final InstanceIdentity SELF = new InstanceIdentity("i-2", "10.0.0.2", "us-east-1", null);
     private static final String STANDBY = "--job report --slot 1d --grace PT0.001S ";
 
     private final FakeClock clock = new FakeClock();
     private final Shutdown shutdown = clock.shutdown();
+    private String command = "";
     private Supplier<InstanceIdentity> identity = () -> SELF;
     private Supplier<EtcdConnection> etcd = () -> {
         throw new RollcallException(ExitCode.UNAVAILABLE, "etcd is unreachable");
@@ -54,8 +55,9 @@ class TurnRulesTest {
     private ClusterCronService service(String options, String responses) {
         Deque<String> left = new ArrayDeque<>(List.of(responses.split(" +")));
         return new ClusterCronService(
-                ThrottledFleetTest.options(
-                        (options + " --skip-exit-code 9 elb web").strip().split(" +")),
+                ThrottledFleetTest.options((options + " --skip-exit-code 9 elb web " + command)
+                        .strip()
+                        .split(" +")),
                 identity,
                 () -> health(left.size() > 1 ? left.remove() : left.element()),
                 etcd,
@@ -95,8 +97,9 @@ class TurnRulesTest {
             -+       | --job a --slot 1d --on-error run                  | 0
             ++       | --job a --slot 1d --grace PT0.001S                | 69
             ++       | --job a --slot 1d --grace PT0.001S --on-error run | 9
-            # A node that is out of service does not stand by for a master.
+            # Only a node that is in service stands by for a master.
             +-       | --job a --slot 1d --grace PT0.001S                | 9
+            ?+       | --job a --slot 1d --grace PT0.001S                | 69
             ?-       | --job a --slot 1d --grace PT0.001S                | 75
             """)
     void theElectionAndOnErrorDecide(String responses, String options, int exit) {
@@ -170,12 +173,13 @@ class TurnRulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"-+, 0, i-2 is master", "++, 9, i-1 is master", "--, 9, no master", "+, 9, not a member"})
+    @CsvSource({"-+, 0, i-2 .* master +this instance", "++, 9, i-1 .* master", "--, 9, no master", "+, 9, not a member"
+    })
     void explainExitsAsARunWould(String response, int exit, String fact) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertThat(service("", response).explain(new PrintStream(out, true, StandardCharsets.UTF_8)))
                 .isEqualTo(exit);
-        assertThat(out.toString(StandardCharsets.UTF_8)).contains(fact, "i-1");
+        assertThat(out.toString(StandardCharsets.UTF_8)).containsPattern(fact);
     }
 
     @ParameterizedTest
@@ -183,5 +187,23 @@ class TurnRulesTest {
     void explainFailsWithoutARetry(String responses) {
         assertThatThrownBy(() -> service("", responses).explain(new PrintStream(OutputStream.nullOutputStream())))
                 .isInstanceOf(RollcallException.class);
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource({"-+, ''", "77, --on-error run", "-+, --job a --on-error run"})
+    void aCommandThatFailsIsNeverReportedAsASuccess(String responses, String options) {
+        command = "/nonexistent/command";
+        assertThat(service(options, responses).run()).isEqualTo(127);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "-+, instance is master",
+        "++, is not master",
+        "--, error: no master",
+        "+, error: this instance is not a member"
+    })
+    void theLogNamesTheResultOfTheElection(String response, String fact) {
+        assertThat(InProcess.logOf(() -> service("", response).run())).contains(fact);
     }
 }

@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
@@ -45,6 +46,7 @@ class FoundingRulesTest extends ClusterScene {
     private final FakeClock clock = new FakeClock();
     private final MemoryStore store = new MemoryStore();
     private final int peerPort = Servers.freePort();
+    private ClusterObserver observer;
     private OriginChooser chooser;
     private Bootstrap bootstrap;
     private long bump = RestoreCommand.REVISION_BUMP;
@@ -63,7 +65,7 @@ class FoundingRulesTest extends ClusterScene {
     }
 
     private void restore(String choice) {
-        ClusterObserver observer = scriptedObserver();
+        observer = scriptedObserver();
         chooser =
                 new OriginChooser(store, RestoreChoice.of(choice), backup -> bump, new FormerCluster(observer), clock);
         bootstrap = new Bootstrap(observer, chooser, clock.shutdown());
@@ -149,8 +151,20 @@ class FoundingRulesTest extends ClusterScene {
     }
 
     @Test
-    void aListThatWasNotPublishedIsNotAgreed() {
+    void anUnpublishedListIsNotAgreedAndTheGroupIsReadAgain() {
+        ScalingGroup before = observer.groups().read();
         assertThat(bootstrap.agree(prepared(), list(A, B))).isFalse();
+        assertThat(observer.groups().read()).isNotSameAs(before);
+    }
+
+    @Test
+    void aFounderWhosePeerPortIsTakenStillReadsTheStore() throws IOException {
+        HttpServer other = peerPort(address(A), peerPort, "7", "[]");
+        try {
+            assertThat(prepared().origin()).isEqualTo(new Origin.Empty());
+        } finally {
+            other.stop(0);
+        }
     }
 
     @Test
@@ -298,9 +312,11 @@ class FoundingRulesTest extends ClusterScene {
         age.check();
     }
 
-    @Test
-    void aKilledFounderRestoresAgainWhatTheRecordSays() {
+    @ParameterizedTest(name = "can bump: {0}")
+    @ValueSource(booleans = {true, false})
+    void aKilledFounderRestoresAgainWhatTheRecordSays(boolean canBump) {
         Backup backup = backupOf("etcd", 7);
+        bump = canBump ? bump : 0;
         Origin.FromBackup origin = new Origin.FromBackup(backup, 7 * bump, 9);
         chooser.fresh(view(A));
         chooser.recordRestore(view(A).withOrigin(origin), new Decision.Restore("", list(A, B, C), origin), 50);
@@ -308,8 +324,8 @@ class FoundingRulesTest extends ClusterScene {
         assertThat(chooser.fresh(view(A))).isEqualTo(origin);
         restore(backup.key());
         assertThat(chooser.fresh(view(A))).isEqualTo(origin);
-        bump = 0;
-        assertThat(chooser.fresh(view(A))).as("an etcd that cannot bump").isEqualTo(new Origin.FromBackup(backup, 0));
+        bump = RestoreCommand.REVISION_BUMP - bump;
+        assertThat(chooser.fresh(view(A))).as("another version of etcd").isEqualTo(new Origin.FromBackup(backup, bump));
     }
 
     @ParameterizedTest(name = "{0}")

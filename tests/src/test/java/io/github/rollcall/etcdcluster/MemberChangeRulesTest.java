@@ -193,4 +193,13 @@ class MemberChangeRulesTest extends ClusterScene {
         assertThat(waits).isEqualTo(seconds);
         assertThat(clock.elapsed()).hasSeconds(100 + seconds);
     }
+
+    @Test
+    void aFollowerLeavesWithoutATransferOfLeadership() {
+        cluster(started(1, B), started(2, A));
+        serving(B, 1, 5, true);
+        serving(A, 2, 5, true);
+        changes.leave(view(A), new Decision.Leave("", started(2, A)));
+        assertThat(etcd.requests()).contains("MemberRemove").doesNotContain("MoveLeader");
+    }
 }

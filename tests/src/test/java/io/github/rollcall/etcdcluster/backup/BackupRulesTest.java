@@ -240,4 +240,11 @@ class BackupRulesTest {
         assertThat(origin.quorum() == Snapshot.Quorum.UNCONFIRMED).isEqualTo(isSuspect);
         assertThat(scene.store.list()).hasSize(isSuspect ? 3 : 2);
     }
+
+    @Test
+    void aBackupWarnsAboutAnotherGroupInTheStore() {
+        scene.store.add(
+                Instant.EPOCH, 8, 1, Provenance.of(Map.of("rollcall-history", "1", "rollcall-group", "staging")));
+        assertThat(InProcess.logOf(this::take)).contains("staging", "one prefix per group");
+    }
 }

@@ -99,6 +99,7 @@ class ScheduleRulesTest {
         }
         assertThat(scene.store.list()).hasSize(3);
         assertThat(schedule.step()).isEqualTo(TICK);
+        assertThat(handovers).isZero();
         assertThat(schedule.policy()).get().asString().contains("last=3");
     }
 
@@ -182,5 +183,16 @@ class ScheduleRulesTest {
         isCoordinator = false;
         schedule.step();
         assertThat(failingTasks()).isEmpty();
+    }
+
+    @Test
+    void aMemberThatStopsServingIgnoresOtherClustersBackups() {
+        backsUpAfter(0);
+        isServing = false;
+        scene.clock.advance(Duration.ofSeconds(60));
+        scene.clusterId++;
+        backUpElsewhere();
+        schedule.step();
+        assertThat(schedule.ageInSeconds()).isEqualTo(60);
     }
 }

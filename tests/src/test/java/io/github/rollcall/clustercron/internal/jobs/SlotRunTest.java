@@ -67,4 +67,12 @@ class SlotRunTest {
         assertThat(List.of(length.shortest(), length.longest())).containsExactly(shortest, longest);
         assertThat(SlotLength.parse(length.toString())).isEqualTo(length);
     }
+
+    @Test
+    void aDelayedStartIsRefusedAfterTheNextSlot() {
+        Instant begin = Instant.parse("2026-12-10T06:00:00Z");
+        Slot slot = Slot.at(begin, "report", SlotLength.parse("1h"), ZoneOffset.UTC);
+        assertThat(slot.refusalAt(begin.plusSeconds(7199))).isEmpty();
+        assertThat(slot.refusalAt(begin.plusSeconds(7200))).isPresent();
+    }
 }
