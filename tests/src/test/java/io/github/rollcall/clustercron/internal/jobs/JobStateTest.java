@@ -74,6 +74,7 @@ class JobStateTest {
     void aFailureDoesNotCountAsTheLastSuccess() {
         JobStatus failed = JobStatus.before(run("a")).withStart(run("a")).withEnd(ended("a", 3));
         assertThat(failed.lastSuccess()).isNull();
+        assertThat(failed.withStart(run("b")).unfinished()).isEmpty();
         assertThat(new Job("report", Optional.of(failed), false, Set.of()).exists())
                 .isTrue();
         assertThat(new Job("report", Optional.empty(), true, Set.of()).exists()).isTrue();
