@@ -4,72 +4,63 @@ import io.github.rollcall.tool.ReconcileQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.concurrent.Executor;
 
-/** Time and threads of a test: nothing happens until the test says so. */
+/** Connects a work queue to a {@link Simulation}. The workers run on the test's thread, and only when the test says so. */
 public final class ManualScheduler implements ReconcileQueue.Scheduler {
-    private record Alarm(long due, long order, Runnable task) {}
+    /** The time overflows after one millisecond, as {@link System#nanoTime()} may. */
+    private static final long ORIGIN = Long.MAX_VALUE - 1_000_000;
 
-    private final Queue<Alarm> alarms =
-            new PriorityQueue<>(Comparator.comparingLong(Alarm::due).thenComparingLong(Alarm::order));
-    private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final Simulation time = new Simulation();
+    private final Deque<Runnable> workers = new ArrayDeque<>();
     private final List<Integer> executors = new ArrayList<>();
-    private long now = Long.MAX_VALUE - 1_000_000;
-    private long order;
 
     @Override
     public long nanoTime() {
-        return now;
+        return ORIGIN + time.nanoTime();
     }
 
     @Override
     public void after(Duration delay, Runnable task) {
-        alarms.add(new Alarm(delay.toNanos() + now - Long.MAX_VALUE, order++, task));
+        time.after(delay, () -> {
+            task.run();
+            runAll();
+        });
     }
 
     @Override
     public Executor atMost(int threads) {
         executors.add(threads);
-        return tasks::add;
+        return workers::add;
     }
 
-    /** How many threads each executor was asked for with; all are this one. */
+    /** Returns the number of threads that was requested for each executor. */
     public List<Integer> executors() {
         return executors;
     }
 
-    /** How many workers have been asked for and not run. */
+    /** Returns the number of workers that have not run yet. */
     public int waiting() {
-        return tasks.size();
+        return workers.size();
     }
 
     /** Runs one worker to its end. */
     public void runOne() {
-        tasks.remove().run();
+        workers.remove().run();
     }
 
-    /** Runs what is to be run now, and what comes of it. */
+    /** Runs the waiting workers, and the workers that they start. */
     public void runAll() {
-        while (!tasks.isEmpty()) {
+        while (!workers.isEmpty()) {
             runOne();
         }
     }
 
-    /** Time passes: what is due is run at its time. */
-    public void pass(Duration time) {
-        long until = time.toNanos() + now - Long.MAX_VALUE;
+    /** Lets time pass, and runs each task when it is due. */
+    public void pass(Duration length) {
         runAll();
-        while (!alarms.isEmpty() && alarms.peek().due <= until) {
-            Alarm next = alarms.remove();
-            now = next.due + Long.MAX_VALUE;
-            next.task.run();
-            runAll();
-        }
-        now = until + Long.MAX_VALUE;
+        time.sleep(length);
     }
 }

@@ -13,9 +13,11 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 
 /**
  * Runs blocking code on a simulated clock. Each task has a thread, but only one of them runs at a time, and time passes
@@ -41,6 +43,7 @@ public final class Simulation implements AutoCloseable {
     private final Semaphore schedulerTurn = new Semaphore(0);
     private final List<Host> hosts = new ArrayList<>();
     private final List<Runnable> rules = new ArrayList<>();
+    private final Queue<Duration> sleeps = new ConcurrentLinkedQueue<>();
     private volatile long now;
     private long order;
     private Task running;
@@ -49,6 +52,32 @@ public final class Simulation implements AutoCloseable {
     /** Creates a simulation at time zero. */
     public Simulation(long seed) {
         random = new Random(seed);
+    }
+
+    /** Creates a simulation at time zero, for a test that does not depend on the seed. */
+    public Simulation() {
+        this(0);
+    }
+
+    /** Returns a new shutdown that uses the simulated clock, and whose sleeps are recorded. */
+    public Shutdown shutdown() {
+        return shutdown(code -> {});
+    }
+
+    /** Returns such a shutdown with an action that replaces the end of the process. */
+    public Shutdown shutdown(IntConsumer halt) {
+        return new Shutdown(
+                this::nanoTime,
+                (time, stopped) -> {
+                    sleeps.add(time);
+                    await(time, stopped);
+                },
+                halt);
+    }
+
+    /** Returns the sleeps of every {@link #shutdown} so far. */
+    public List<Duration> sleeps() {
+        return List.copyOf(sleeps);
     }
 
     /** Returns the simulated time, as {@link System#nanoTime()} does. */
@@ -195,7 +224,7 @@ public final class Simulation implements AutoCloseable {
 
         /** Returns a new shutdown that uses the simulated clock. */
         public Shutdown shutdown() {
-            return new Shutdown(this::nanoTime, (time, stopped) -> await(time, stopped), code -> {});
+            return Simulation.this.shutdown();
         }
 
         /** Ends every task where it waits, as SIGKILL does. Call it from the test's thread or from an action. */

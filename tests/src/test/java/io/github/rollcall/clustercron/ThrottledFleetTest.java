@@ -6,8 +6,8 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.EtcdServer;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
@@ -32,7 +32,7 @@ class ThrottledFleetTest {
     private static final int ALWAYS = Integer.MAX_VALUE;
     private static final String[] STANDBY = {"--slot", "PT24H", "--job", "backup", "--grace", "PT1S", "elb", "web"};
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private int asked;
     private String instance = "i-1";
     private boolean isInDoubt;
@@ -175,7 +175,8 @@ class ThrottledFleetTest {
     @Test
     void aSignalEndsTheWait() {
         Shutdown[] shutdown = new Shutdown[1];
-        shutdown[0] = new Shutdown(clock, (time, stopped) -> shutdown[0].signalled("TERM", Log.of("test")), c -> {});
+        shutdown[0] = new Shutdown(
+                clock::nanoTime, (time, stopped) -> shutdown[0].signalled("TERM", Log.of("test")), c -> {});
 
         assertThat(run(ALWAYS, shutdown[0], "--on-error", "run", "elb", "web")).isEqualTo(143);
         assertThat(asked).isOne();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MemoryEtcd;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
@@ -38,7 +38,7 @@ class TurnRulesTest {
     private static final InstanceIdentity SELF = new InstanceIdentity("i-2", "10.0.0.2", "us-east-1", null);
     private static final String STANDBY = "--job report --slot 1d --grace PT0.001S ";
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final Shutdown shutdown = clock.shutdown();
     private String command = "";
     private Supplier<InstanceIdentity> identity = () -> SELF;

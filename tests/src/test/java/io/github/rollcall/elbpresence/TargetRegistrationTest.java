@@ -3,8 +3,8 @@ package io.github.rollcall.elbpresence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.ServiceSequence;
@@ -32,10 +32,10 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 class TargetRegistrationTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final Shutdown shutdown = clock.shutdown();
     private final TimingOptions timing = new TimingOptions();
-    private final Timeline timeline = clock.timeline();
+    private final Timeline timeline = clock.host();
     private final Balancer web = new Balancer();
     private final Target target = new Target(
             "elb/web",
@@ -109,7 +109,7 @@ class TargetRegistrationTest {
     void whereNobodyCanSeeItAwsIsNotAskedAgain() {
         keep(TimingOptions.NEVER, () -> {
             if (target.isInService()) {
-                clock.advance(MINUTE);
+                clock.sleep(MINUTE);
                 shutdown.request("the test is over");
             }
         });
@@ -293,7 +293,7 @@ class TargetRegistrationTest {
     @CsvSource({"69,75", "77,77"})
     void deregisterOnlyGivesUpAfterTheStopTimeoutAndNamesARefusal(int failure, int code) {
         web.onDeregistration = () -> {
-            clock.advance(timing.stopTimeout);
+            clock.sleep(timing.stopTimeout);
             throw new RollcallException(failure, "failed slowly");
         };
 

@@ -19,9 +19,9 @@ import io.github.rollcall.etcdcluster.internal.start.ObservationAge;
 import io.github.rollcall.etcdcluster.internal.start.Origin;
 import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FoundingRulesTest extends ClusterScene {
     private static final Instant TAKEN = Instant.parse("2020-01-01T00:00:00Z");
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final MemoryStore store = new MemoryStore();
     private final int peerPort = Servers.freePort();
     private ClusterObserver observer;
@@ -54,7 +54,7 @@ class FoundingRulesTest extends ClusterScene {
     @BeforeEach
     void startFounder() {
         options("--data-dir", "data", "--peer-port", "" + peerPort);
-        clock.advance(Duration.ofHours(1));
+        clock.sleep(Duration.ofHours(1));
         group(A, B, C);
         restore("latest");
     }
@@ -66,8 +66,8 @@ class FoundingRulesTest extends ClusterScene {
 
     private void restore(String choice) {
         observer = scriptedObserver();
-        chooser =
-                new OriginChooser(store, RestoreChoice.of(choice), backup -> bump, new FormerCluster(observer), clock);
+        chooser = new OriginChooser(
+                store, RestoreChoice.of(choice), backup -> bump, new FormerCluster(observer), clock::nanoTime);
         bootstrap = new Bootstrap(observer, chooser, clock.shutdown());
     }
 
@@ -205,9 +205,9 @@ class FoundingRulesTest extends ClusterScene {
     void aListingIsReusedForFourSeconds() {
         assertThat(chooser.recent(view(A))).isEqualTo(new Origin.Empty());
         Backup backup = backupOf("etcd", 7);
-        clock.advance(Duration.ofSeconds(3));
+        clock.sleep(Duration.ofSeconds(3));
         assertThat(chooser.recent(view(A))).isEqualTo(new Origin.Empty());
-        clock.advance(Duration.ofSeconds(1));
+        clock.sleep(Duration.ofSeconds(1));
         assertThat(chooser.recent(view(A))).isEqualTo(new Origin.FromBackup(backup, bump));
     }
 
@@ -303,10 +303,10 @@ class FoundingRulesTest extends ClusterScene {
 
     @Test
     void anObservationIsUsableForOneMinute() {
-        ObservationAge age = new ObservationAge(clock);
-        clock.advance(Duration.ofSeconds(60));
+        ObservationAge age = new ObservationAge(clock::nanoTime);
+        clock.sleep(Duration.ofSeconds(60));
         age.check();
-        clock.advance(Duration.ofSeconds(1));
+        clock.sleep(Duration.ofSeconds(1));
         assertThatThrownBy(age::check).isInstanceOf(RollcallException.class);
         age.reset();
         age.check();

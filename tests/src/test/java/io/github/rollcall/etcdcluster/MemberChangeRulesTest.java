@@ -10,8 +10,8 @@ import io.github.rollcall.etcd.EtcdStatus;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.MemoryEtcd;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a decided change of members is sent, and when a new member may start. Only the probes that a test names reach etcd. */
 class MemberChangeRulesTest extends ClusterScene {
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final Shutdown shutdown = clock.shutdown();
     private final MemberChanges changes = new MemberChanges(new EtcdOptions(), shutdown);
     private final Admission admission = new Admission(scriptedObserver(), changes, shutdown);
@@ -165,12 +165,12 @@ class MemberChangeRulesTest extends ClusterScene {
         ClusterView before = view(A);
         members(unstarted(3, A));
         serving(B, 2, 6, true);
-        clock.advance(Duration.ofHours(1));
+        clock.sleep(Duration.ofHours(1));
         assertThat(admission.join(before)).isEmpty();
         assertThat(admission.pendingView()).contains(before);
-        clock.advance(Duration.ofSeconds(14));
+        clock.sleep(Duration.ofSeconds(14));
         assertThat(admission.isPending()).isTrue();
-        clock.advance(Duration.ofSeconds(1));
+        clock.sleep(Duration.ofSeconds(1));
         assertThat(admission.isPending()).isFalse();
     }
 
@@ -185,7 +185,7 @@ class MemberChangeRulesTest extends ClusterScene {
         if (other.equals("already responds")) {
             leaderlessAt(C, 4);
         }
-        clock.advance(Duration.ofSeconds(100));
+        clock.sleep(Duration.ofSeconds(100));
         int waits = 0;
         while (waits < 20 && admission.start(view(A), membership()).isEmpty()) {
             waits++;

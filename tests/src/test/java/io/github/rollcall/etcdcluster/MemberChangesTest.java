@@ -14,8 +14,8 @@ import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class MemberChangesTest extends ClusterScene {
 
     @Test
     void nothingIsChangedAfterAPauseSinceTheObservation() {
-        FakeClock clock = new FakeClock();
+        Simulation clock = new Simulation();
         try (EtcdServer etcd = EtcdServer.start();
                 EtcdConnection client = etcd.connect()) {
             options(
@@ -72,13 +72,13 @@ class MemberChangesTest extends ClusterScene {
             client.cluster().add(options.urls().peer("127.0.0.9"), true);
             ScalingGroupReader paused = new ScalingGroupReader(
                     () -> {
-                        clock.advance(Duration.ofSeconds(63));
+                        clock.sleep(Duration.ofSeconds(63));
                         return new ScalingGroupReaderTest.Scaling();
                     },
                     () -> new ScalingGroupReaderTest.Ec2(id -> "127.0.0.1"),
                     "etcd",
                     null,
-                    clock);
+                    clock::nanoTime);
             InstanceIdentity me = new InstanceIdentity(A, "127.0.0.1", "us-east-1", null);
             EtcdClusterService service =
                     new EtcdClusterService(options, new EtcdOptions(), me, paused, Duration.ZERO, clock.shutdown());

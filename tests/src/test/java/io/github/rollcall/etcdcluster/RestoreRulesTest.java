@@ -17,8 +17,8 @@ import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.start.Origin;
 import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Simulation;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ class RestoreRulesTest extends ClusterScene {
     private static final Backup NEW = backup("0000000000000002");
 
     private final List<Backup> stored = new ArrayList<>(List.of(NEW, OLD));
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private String restore = "latest";
 
     /** The fields that version 0.2.0 reads and writes with Gson. */
@@ -157,7 +157,7 @@ class RestoreRulesTest extends ClusterScene {
                 () -> new ScalingGroupReaderTest.Ec2(id -> "127.0.0.1"),
                 "etcd",
                 null,
-                clock);
+                clock::nanoTime);
         InstanceIdentity me = new InstanceIdentity(A, "127.0.0.1", "us-east-1", null);
         OriginChooser chooser = chooser();
         try (Prober prober = options.prober(new EtcdOptions())) {
@@ -202,7 +202,7 @@ class RestoreRulesTest extends ClusterScene {
                 RestoreChoice.of(restore),
                 backup -> BUMP,
                 new LoneFounder.NothingOutside(Requester.NO_GROUP),
-                clock);
+                clock::nanoTime);
     }
 
     private void othersOffer(String token) {

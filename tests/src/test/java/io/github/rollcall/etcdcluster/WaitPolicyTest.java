@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.github.rollcall.etcdcluster.internal.start.Decision;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -35,7 +35,7 @@ class WaitPolicyTest {
     @TempDir
     private Path folder;
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final Shutdown shutdown = clock.shutdown();
     private final DecisionLog log = new DecisionLog("i-a");
     private final AtomicInteger attempts = new AtomicInteger();
@@ -155,7 +155,7 @@ class WaitPolicyTest {
         Duration restore = Duration.ofMinutes(10);
         Supplier<String> attempt = () -> {
             if (attempts.incrementAndGet() == 1) {
-                clock.advance(restore);
+                clock.sleep(restore);
                 throw unreachable;
             }
             return "restored";

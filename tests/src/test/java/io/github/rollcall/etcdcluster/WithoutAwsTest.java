@@ -10,8 +10,8 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.harness.EtcdServer;
-import io.github.rollcall.harness.FakeClock;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -32,20 +32,20 @@ class WithoutAwsTest extends ClusterScene {
     @TempDir
     private Path folder;
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private int clientPort = Servers.freePort();
     private String token = "etcd";
 
     private ScalingGroupReader groups(Duration silence) {
         return new ScalingGroupReader(
                 () -> {
-                    clock.advance(silence);
+                    clock.sleep(silence);
                     throw new RollcallException(ExitCode.UNAVAILABLE, "AWS is away");
                 },
                 () -> null,
                 "etcd",
                 null,
-                clock);
+                clock::nanoTime);
     }
 
     private void writeLog() throws IOException {
@@ -82,13 +82,13 @@ class WithoutAwsTest extends ClusterScene {
         optionsWith(Servers.freePort());
         ScalingGroupReader paused = new ScalingGroupReader(
                 () -> {
-                    clock.advance(Duration.ofSeconds(63));
+                    clock.sleep(Duration.ofSeconds(63));
                     return new ScalingGroupReaderTest.Scaling();
                 },
                 () -> new ScalingGroupReaderTest.Ec2(id -> "127.0.0.1"),
                 "etcd",
                 null,
-                clock);
+                clock::nanoTime);
         EtcdClusterService service =
                 new EtcdClusterService(options, new EtcdOptions(), ME, paused, Duration.ofMinutes(1), clock.shutdown());
 

@@ -2,7 +2,7 @@ package io.github.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.loadbalancer.HealthWaiter.Result;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HealthWaiterTest {
     private static final Member MEMBER = new Member("i-1", null);
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
 
     @Test
     void usesAllOfTheTimeThatItHas() {
@@ -27,12 +27,11 @@ class HealthWaiterTest {
     }
 
     private Result drained(int afterSeconds, int timeoutSeconds) {
-        long drainedAt = clock.getAsLong() + Duration.ofSeconds(afterSeconds).toNanos();
+        long drainedAt = clock.nanoTime() + Duration.ofSeconds(afterSeconds).toNanos();
         return new HealthWaiter(
-                        () -> MemberHealth.of(
-                                MEMBER, clock.getAsLong() < drainedAt ? "draining" : "unused", null, null),
+                        () -> MemberHealth.of(MEMBER, clock.nanoTime() < drainedAt ? "draining" : "unused", null, null),
                         clock.shutdown()::sleepUnlessStopped,
-                        clock)
+                        clock::nanoTime)
                 .until(MemberHealth::isDrained, Duration.ofSeconds(timeoutSeconds));
     }
 }

@@ -3,7 +3,7 @@ package io.github.rollcall.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Simulation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RetryPoliciesTest {
     private final RetryPolicies policies = new RetryPolicies(Duration.ofSeconds(1), Duration.ofSeconds(20));
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final Shutdown shutdown = clock.shutdown();
     private final OutageLog outage = new OutageLog(Log.of("test"));
     private final AtomicInteger attempts = new AtomicInteger();

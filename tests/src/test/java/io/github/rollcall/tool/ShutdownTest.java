@@ -2,7 +2,7 @@ package io.github.rollcall.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShutdownTest {
     private static final Log LOG = Log.of("test");
 
-    private final FakeClock clock = new FakeClock();
+    private final Simulation clock = new Simulation();
     private final List<Integer> halted = new ArrayList<>();
-    private final Shutdown shutdown = new Shutdown(clock, clock, halted::add);
+    private final Shutdown shutdown = clock.shutdown(halted::add);
 
     @Test
     void firstSignalAsksForAnOrderlyEnd() {
@@ -40,7 +40,7 @@ class ShutdownTest {
         shutdown.beforeHalt(() -> before.add("command killed: " + shutdown.exitCode(137)));
         shutdown.signalled("TERM", LOG);
         assertThat(shutdown.exitCode(0)).isZero();
-        clock.advance(Duration.ofMillis(1_001));
+        clock.sleep(Duration.ofMillis(1_001));
 
         shutdown.signalled("TERM", LOG);
 
@@ -73,7 +73,7 @@ class ShutdownTest {
     })
     void anotherSignalIsTheSecondOrTheSameRequest(String first, long millisLater, String next, Integer code) {
         shutdown.signalled(first, LOG);
-        clock.advance(Duration.ofMillis(millisLater));
+        clock.sleep(Duration.ofMillis(millisLater));
 
         shutdown.signalled(next, LOG);
 
@@ -83,7 +83,7 @@ class ShutdownTest {
     @Test
     void aSignalAfterARequestByCodeIsTheFirst() {
         shutdown.request("command ended with 0");
-        clock.advance(Duration.ofSeconds(5));
+        clock.sleep(Duration.ofSeconds(5));
 
         shutdown.signalled("TERM", LOG);
 

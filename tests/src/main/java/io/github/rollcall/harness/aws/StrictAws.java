@@ -81,7 +81,7 @@ public final class StrictAws implements AutoCloseable {
     }
 
     /**
-     * Creates an account on any clock, such as a FakeClock or a ManualScheduler.
+     * Creates an account on any clock, such as that of a Simulation.
      *
      * @param sleeper waits between the SDK's attempts in {@link #clients}
      */

@@ -48,7 +48,7 @@ class BackupRulesTest {
     }
 
     private Backup take() {
-        scene.clock.advance(Duration.ofSeconds(10));
+        scene.clock.sleep(Duration.ofSeconds(10));
         scene.revision++;
         return service.take(List.of(url(1)));
     }
@@ -86,7 +86,7 @@ class BackupRulesTest {
 
     @Test
     void s3DeletesOnlyObjectsThatRollcallHasMarked() throws IOException {
-        try (MemoryBucket bucket = new MemoryBucket(scene.clock.timeline(), () -> false)) {
+        try (MemoryBucket bucket = new MemoryBucket(scene.clock.host(), () -> false)) {
             S3Bucket writer = new S3Bucket(bucket.clients(), MemoryBucket.NAME, new Encryption.S3Managed());
             writer.write("own", "data", Map.of("rollcall-backup", "1"));
             writer.write("foreign", "data");
@@ -113,7 +113,7 @@ class BackupRulesTest {
                 scene.service(new RetentionRule.RecordedOrDefault()).forOneRun().forOneRun();
         };
         for (int i = 0; i < 12; i++) {
-            scene.store.add(scene.clock.timeline().instant().plusMillis(i), 7, 1, Provenance.NONE);
+            scene.store.add(scene.clock.host().instant().plusMillis(i), 7, 1, Provenance.NONE);
         }
         for (int i = 0; i < 12; i++) {
             takeAndPrune();

@@ -11,7 +11,7 @@ import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore.Contents;
 import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
-import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 
 /** A {@link BackupService} with a store in memory, and members whose snapshots are built without etcd. */
 public final class BackupScene {
-    public final FakeClock clock = new FakeClock();
+    public final Simulation clock = new Simulation();
     public final List<EtcdMember> members = new ArrayList<>(List.of(member(1), member(2)));
     public long clusterId = 7;
     public long revision = 10;
@@ -67,7 +67,7 @@ public final class BackupScene {
 
     public BackupScene(Path folder) {
         this.folder = folder;
-        clock.advance(Duration.ofDays(1));
+        clock.sleep(Duration.ofDays(1));
     }
 
     /** Returns a started member. Nothing connects to its URLs, whose port is its ID. */
@@ -119,7 +119,7 @@ public final class BackupScene {
 
         private Snapshot snapshot(int member, Quorum quorum) {
             beforeSnapshot.accept(member);
-            Instant now = clock.timeline().instant().plus(skew);
+            Instant now = clock.host().instant().plus(skew);
             Snapshot.Origin origin =
                     new Snapshot.Origin(now, clusterId, revision, "3.5.30", quorum, member, List.copyOf(members));
             byte[] database = corrupt < 0 ? TestDatabase.of(revision, 1) : TestDatabase.withAlarm(revision, corrupt);

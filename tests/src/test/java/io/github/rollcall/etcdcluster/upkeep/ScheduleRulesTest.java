@@ -68,12 +68,12 @@ class ScheduleRulesTest {
             }
         };
         schedule = new BackupSchedule(
-                scene.keeping(keptBackups), interval, local, coordination, history, scene.clock.timeline());
+                scene.keeping(keptBackups), interval, local, coordination, history, scene.clock.host());
     }
 
     /** Takes one step after some seconds, and returns true if it stored a backup. */
     private boolean backsUpAfter(long seconds) {
-        scene.clock.advance(Duration.ofSeconds(seconds));
+        scene.clock.sleep(Duration.ofSeconds(seconds));
         List<Backup> before = scene.store.list();
         schedule.step();
         return !before.containsAll(scene.store.list());
@@ -189,7 +189,7 @@ class ScheduleRulesTest {
     void aMemberThatStopsServingIgnoresOtherClustersBackups() {
         backsUpAfter(0);
         isServing = false;
-        scene.clock.advance(Duration.ofSeconds(60));
+        scene.clock.sleep(Duration.ofSeconds(60));
         scene.clusterId++;
         backUpElsewhere();
         schedule.step();

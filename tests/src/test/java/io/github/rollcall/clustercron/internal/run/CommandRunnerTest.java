@@ -2,7 +2,7 @@ package io.github.rollcall.clustercron.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.harness.FakeClock;
+import io.github.rollcall.harness.Simulation;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommandRunnerTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final FakeClock clock = new FakeClock();
-    private final Slot slot = Slot.at(clock.timeline().instant(), "report", new SlotLength.Fixed(HOUR), ZoneOffset.UTC);
+    private final Simulation clock = new Simulation();
+    private final Slot slot = Slot.at(clock.host().instant(), "report", new SlotLength.Fixed(HOUR), ZoneOffset.UTC);
 
     @ParameterizedTest
     @CsvSource({"599, 2", "600, 1"})
     void aSlowCheckBeforeARetryCountsTowardsTheTimeout(int seconds, int attempts) {
         RunResult result = failing(Optional.of(Duration.ofMinutes(10))).run(() -> {
-            clock.advance(Duration.ofSeconds(seconds));
+            clock.sleep(Duration.ofSeconds(seconds));
             return true;
         });
 
@@ -32,7 +32,7 @@ class CommandRunnerTest {
     @ParameterizedTest
     @CsvSource({"3599, 2, 1", "3600, 1, 1", "7199, 1, 1", "7200, 0, 75"})
     void aRunRetriesInItsSlotAndStartsInTheNextAtTheLatest(int seconds, int attempts, int exit) {
-        clock.advance(Duration.ofSeconds(seconds));
+        clock.sleep(Duration.ofSeconds(seconds));
 
         RunResult result = failing(Optional.empty()).run(() -> true);
 
@@ -43,6 +43,6 @@ class CommandRunnerTest {
     private CommandRunner failing(Optional<Duration> timeout) {
         CommandSettings settings =
                 new CommandSettings(List.of("false"), Set.of(), timeout, OptionalInt.empty(), 1, Duration.ZERO);
-        return new CommandRunner(settings, Optional.of(slot), clock.shutdown(), clock.timeline());
+        return new CommandRunner(settings, Optional.of(slot), clock.shutdown(), clock.host());
     }
 }
