@@ -13,6 +13,7 @@ import io.github.rollcall.tool.RollcallException;
 import io.grpc.Status;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
@@ -106,9 +107,13 @@ class EtcdConnectionTest extends EtcdScene {
 
             // The first connection of a JVM may begin late on a busy machine.
             slow.setSoTimeout(30_000);
-            slow.accept().close();
-            slow.setSoTimeout(100);
-            assertThatThrownBy(slow::accept).as("another").isInstanceOf(SocketTimeoutException.class);
+            // The connection stays open during the check, because the client would replace a closed one.
+            try (Socket first = slow.accept()) {
+                slow.setSoTimeout(100);
+                assertThatThrownBy(slow::accept)
+                        .as("another beside %s", first)
+                        .isInstanceOf(SocketTimeoutException.class);
+            }
         }
     }
 
