@@ -1,0 +1,85 @@
+# Runs tests/run for every push and pull request, and tests/run --rest for the default branch and for a release.
+# See CONTRIBUTING.md.
+name: Test
+
+on:
+  push:
+    # For a tag, the release workflow calls this workflow.
+    branches: ["**"]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  core:
+    strategy:
+      fail-fast: false
+      matrix:
+        java: ["17", "25"]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      # Two checks read the git history, and are skipped in a shallow clone.
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      # The tests start their own dockerd, which needs root. Git refuses a checkout of another user unless it is marked as safe.
+      - name: Run the checks, the quick tests and the core tests
+        run: |
+          sudo apt-get update
+          sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          sudo --set-home env CI=true "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" tests/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-core-${{ matrix.java }}
+          path: tests/target/surefire-reports
+
+  rest:
+    if: github.ref_type == 'tag' || github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # tests/servers can fetch the guest image, the browser and the newer servers only on Debian.
+    # The tests create namespaces and control groups, and they need an init process that reaps orphans.
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host --init
+    steps:
+      - name: Install the programs that the tests expect on a host
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends binutils ca-certificates curl git iproute2 iptables jq maven \
+            openjdk-17-jdk-headless openssl procps python3-venv strace systemd unzip xz-utils zstd
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          # Debian's AWS CLI is too old for the test of the guide.
+          python3 -m venv /opt/awscli
+          /opt/awscli/bin/pip install awscli
+          ln -s /opt/awscli/bin/aws /usr/local/bin/aws
+      # The earlier releases are built from the git history.
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the remaining tests on JDK 17, and some of them again on the newest JDK
+        run: |
+          export JAVA25_HOME="$JAVA_HOME" JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
+          PATH="$JAVA_HOME/bin:$PATH" tests/run --rest
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-rest
+          path: tests/target/surefire-reports
