@@ -6,7 +6,11 @@ import java.util.Locale;
 public enum Tier {
     /** The checks of new code, and the tests that start no server. */
     QUICK,
-    /** Every test that does not have the tag {@link #LONG}. Campaigns run in their short form. */
+    /** The quick tier, and the end-to-end tests in {@code tests/core.txt}. */
+    CORE,
+    /** The tests of {@link #DEFAULT} that are not in {@link #CORE}. */
+    REST,
+    /** Every test that does not have the tag {@link #LONG}, and the boot test of one guide. Campaigns run in their short form. */
     DEFAULT,
     /** Every test. Campaigns run in their long form. */
     ALL;

@@ -29,7 +29,8 @@ class NewerJdkAndServersTest {
         List<String> options =
                 new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         options.add(ToolRunner.optionToTakeWhatIsBuilt());
-        options.add("-Drollcall.tier=" + Tier.current());
+        // The second run also repeats tagged tests of the core tier.
+        options.add("-Drollcall.tier=" + (Tier.current() == Tier.ALL ? Tier.ALL : Tier.DEFAULT));
         List<String> tests = new ArrayList<>(List.of("execute", "--scan-classpath=target/test-classes"));
         tests.addAll(List.of("--details=summary", "--disable-banner", "--fail-if-no-tests"));
         tests.add("--config=junit.jupiter.execution.parallel.config.fixed.parallelism=" + THREADS);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -41,7 +42,8 @@ final class ServerUse {
     private static final String LIBRARY =
             Tool.class.getProtectionDomain().getCodeSource().getLocation().getPath();
 
-    private record Call(String owner, String method) {}
+    /** A method. The owner is the internal name of its class, with slashes. */
+    record Call(String owner, String method) {}
 
     /** The supertypes of a class, and the calls of each of its methods. */
     private record Code(List<String> supertypes, Map<String, Set<Call>> calls) {}
@@ -51,12 +53,17 @@ final class ServerUse {
 
     /** Returns true if the test, or the set-up of its class, can reach code that starts a server or a process. */
     boolean mayStart(Class<?> testClass, Method test) {
+        return mayReach(testClass, test, STARTS::contains);
+    }
+
+    /** Returns true if the test, or the set-up of its class, can reach a call that matches. */
+    boolean mayReach(Class<?> testClass, Method test, Predicate<Call> target) {
         Deque<Call> open = new ArrayDeque<>(setUp(testClass));
         open.add(new Call(Type.getInternalName(testClass), test.getName()));
         Set<Call> seen = new HashSet<>(open);
         while (!open.isEmpty()) {
             Call call = open.remove();
-            if (STARTS.contains(call)) {
+            if (target.test(call)) {
                 return true;
             }
             callsOf(call).stream().filter(seen::add).forEach(open::add);

@@ -9,30 +9,39 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /** Selects the tests of a {@link Tier}. JUnit finds this filter as a service. */
 public final class TierFilter implements PostDiscoveryFilter {
-    /** The checks of new code start linters, and belong to every tier. */
+    /** The tests of all guides inherit the tag {@link Tier#LONG}. This one runs nevertheless, so that CI boots a guide. */
+    static final String BOOTED_GUIDE = "NightlyJobGuideTest";
+
+    /** The checks of new code start linters, and belong to the quick tier nevertheless. */
     private static final String CHECKS = "io.github.rollcall.checks.";
 
     private final Tier tier;
+    private final CoreList core;
     private final ServerUse servers = new ServerUse();
 
     public TierFilter() {
-        this(Tier.current());
+        this(Tier.current(), CoreList.read());
     }
 
-    TierFilter(Tier tier) {
+    TierFilter(Tier tier, CoreList core) {
         this.tier = tier;
+        this.core = core;
     }
 
     @Override
     public FilterResult apply(TestDescriptor test) {
         return FilterResult.includedIf(
-                !(test.getSource().orElse(null) instanceof MethodSource method) || includes(test, method));
+                !(test.getSource().orElse(null) instanceof MethodSource method) || isIn(tier, test, method));
     }
 
-    private boolean includes(TestDescriptor test, MethodSource method) {
-        return switch (tier) {
+    private boolean isIn(Tier part, TestDescriptor test, MethodSource method) {
+        return switch (part) {
             case ALL -> true;
-            case DEFAULT -> !hasTag(test, Tier.LONG);
+            case DEFAULT ->
+                !hasTag(test, Tier.LONG)
+                        || method.getJavaClass().getSimpleName().equals(BOOTED_GUIDE);
+            case REST -> isIn(Tier.DEFAULT, test, method) && !isIn(Tier.CORE, test, method);
+            case CORE -> core.contains(method) ? isIn(Tier.DEFAULT, test, method) : isIn(Tier.QUICK, test, method);
             case QUICK ->
                 !hasTag(test, Tier.LONG)
                         && !hasTag(test, Tier.SLOW)

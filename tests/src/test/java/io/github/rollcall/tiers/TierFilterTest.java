@@ -8,6 +8,7 @@ import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
@@ -20,6 +21,8 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 class TierFilterTest {
+    private static final CoreList CORE = new CoreList(Set.of("Mixed#process", "Mixed#campaign", "Inherited#inherited"));
+
     @Test
     void theQuickTierHasTheTestsThatStartNoServer() {
         assertThat(selected(Tier.QUICK)).containsExactly("pure()");
@@ -28,6 +31,16 @@ class TierFilterTest {
     @Test
     void theDefaultTierLeavesOutOnlyLongTests() {
         assertThat(selected(Tier.DEFAULT)).hasSize(6).doesNotContain("campaign()");
+    }
+
+    @Test
+    void theCoreTierHasTheQuickTestsAndTheListedOnes() {
+        assertThat(selected(Tier.CORE)).containsExactlyInAnyOrder("pure()", "process()", "inherited()");
+    }
+
+    @Test
+    void theRestIsTheDefaultTierWithoutTheCore() {
+        assertThat(selected(Tier.REST)).containsExactlyInAnyOrder("methodReference()", "slow()", "field()");
     }
 
     @Test
@@ -41,7 +54,7 @@ class TierFilterTest {
                         .build())
                 .discover(LauncherDiscoveryRequestBuilder.request()
                         .selectors(selectClass(Mixed.class), selectClass(InField.class), selectClass(Inherited.class))
-                        .filters(new TierFilter(tier))
+                        .filters(new TierFilter(tier, CORE))
                         .build());
         return plan.getRoots().stream()
                 .flatMap(root -> plan.getDescendants(root).stream())
