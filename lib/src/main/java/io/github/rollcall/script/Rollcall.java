@@ -99,7 +99,7 @@ public final class Rollcall implements AutoCloseable {
      * come first, so that a loop over this list continues where an interrupted run stopped.
      */
     public List<Registration> members(String balancer) {
-        return clients.outings().members(balancer);
+        return clients.registrations().members(balancer);
     }
 
     /** Returns the members that are not in service, including those whose health is unknown. */
@@ -116,7 +116,7 @@ public final class Rollcall implements AutoCloseable {
      * shell, this includes the members that an interrupted run of the same script passed to {@code takeOut}.
      */
     public List<Registration> leftOut(String balancer) {
-        return clients.outings().leftOut(balancer);
+        return clients.registrations().leftOut(balancer);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class Rollcall implements AutoCloseable {
 
     /** Returns where an address of this VPC is registered. Use it if the region has target groups in several VPCs. */
     public List<Registration> registrations(String address, String vpc) {
-        return clients.outings().registrations(address, vpc);
+        return clients.registrations().registrations(address, vpc);
     }
 
     /**
@@ -140,7 +140,7 @@ public final class Rollcall implements AutoCloseable {
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
     public void takeOut(List<Registration> members, Duration timeout) {
-        clients.outings().takeOut(members, timeout);
+        clients.registrations().takeOut(members, timeout);
     }
 
     /**
@@ -150,7 +150,7 @@ public final class Rollcall implements AutoCloseable {
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
     public void putBack(List<Registration> members, Duration timeout) {
-        clients.outings().putBack(members, timeout);
+        clients.registrations().putBack(members, timeout);
     }
 
     /**
@@ -160,7 +160,7 @@ public final class Rollcall implements AutoCloseable {
      * @throws RollcallException with 78 if nothing is recorded and the instance is not in service
      */
     public void putBack(String instance) {
-        clients.outings().putBack(instance, WAIT);
+        clients.registrations().putBack(instance, WAIT);
     }
 
     /**
@@ -179,7 +179,7 @@ public final class Rollcall implements AutoCloseable {
      * @see #whileOut(List, Duration, Block)
      */
     public void whileOut(String instance, Duration timeout, Block block) {
-        clients.outings().whileOut(instance, timeout, () -> Commands.run(block));
+        clients.registrations().whileOut(instance, timeout, () -> Commands.run(block));
     }
 
     /**
@@ -191,7 +191,7 @@ public final class Rollcall implements AutoCloseable {
      *     block; with 78 if the list is empty
      */
     public void whileOut(List<Registration> members, Duration timeout, Block block) {
-        clients.outings().whileOut(members, timeout, () -> Commands.run(block));
+        clients.registrations().whileOut(members, timeout, () -> Commands.run(block));
     }
 
     /**

@@ -8,7 +8,7 @@ import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.traffic.Hosts;
-import io.github.rollcall.script.internal.traffic.Outings;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,9 +54,9 @@ class InterruptedScriptsTest {
         private final Set<String> instances;
 
         @SuppressWarnings("ImmutableEnumChecker")
-        private final BiConsumer<Outings, Consumer<String>> code;
+        private final BiConsumer<ScriptRegistrations, Consumer<String>> code;
 
-        Script(Set<String> instances, BiConsumer<Outings, Consumer<String>> code) {
+        Script(Set<String> instances, BiConsumer<ScriptRegistrations, Consumer<String>> code) {
             this.instances = instances;
             this.code = code;
         }

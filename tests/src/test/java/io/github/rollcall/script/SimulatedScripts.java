@@ -5,9 +5,9 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.script.internal.traffic.Hosts;
-import io.github.rollcall.script.internal.traffic.Outings;
 import io.github.rollcall.script.internal.traffic.ScriptClock;
 import io.github.rollcall.script.internal.traffic.ScriptLife;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,11 +41,12 @@ final class SimulatedScripts implements AutoCloseable {
     }
 
     /** Returns the entry point of a new run. */
-    Outings open() {
-        return new Outings(clients, id -> Optional.ofNullable(hosts.get(id)), ScriptClock.of(simulation.host()), state);
+    ScriptRegistrations open() {
+        return new ScriptRegistrations(
+                clients, id -> Optional.ofNullable(hosts.get(id)), ScriptClock.of(simulation.host()), state);
     }
 
-    Result run(Consumer<Outings> script) {
+    Result run(Consumer<ScriptRegistrations> script) {
         try (InProcess.Recording log = new InProcess.Recording()) {
             try (ScriptLife life = ScriptLife.begin("script.jsh", List.of())) {
                 script.accept(open());

@@ -3,8 +3,8 @@ package io.github.rollcall.script.internal;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.script.internal.traffic.Hosts;
-import io.github.rollcall.script.internal.traffic.Outings;
 import io.github.rollcall.script.internal.traffic.ScriptClock;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ public final class Clients implements AutoCloseable {
     private final ScriptOptions options;
     private @Nullable AwsClients aws;
     private @Nullable EtcdConnection etcd;
-    private @Nullable Outings outings;
+    private @Nullable ScriptRegistrations registrations;
 
     public Clients(ScriptOptions options) {
         this.options = options;
@@ -30,11 +30,12 @@ public final class Clients implements AutoCloseable {
         return aws;
     }
 
-    public synchronized Outings outings() {
-        if (outings == null) {
-            outings = new Outings(aws(), Hosts.of(aws()), ScriptClock.system(), options.stateFolder());
+    public synchronized ScriptRegistrations registrations() {
+        if (registrations == null) {
+            registrations =
+                    new ScriptRegistrations(aws(), Hosts.of(aws()), ScriptClock.system(), options.stateFolder());
         }
-        return outings;
+        return registrations;
     }
 
     public synchronized EtcdConnection etcd() {

@@ -28,8 +28,8 @@ import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.traffic.Hosts;
-import io.github.rollcall.script.internal.traffic.Outings;
 import io.github.rollcall.script.internal.traffic.ScriptClock;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
@@ -239,7 +239,7 @@ final class WayOutFixture implements AutoCloseable {
         Hosts refusing = id -> {
             throw new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is not allowed");
         };
-        Outings script = new Outings(
+        ScriptRegistrations script = new ScriptRegistrations(
                 aws.clients("script", 2),
                 canSearch ? id -> Optional.empty() : refusing,
                 ScriptClock.of(process.host()),

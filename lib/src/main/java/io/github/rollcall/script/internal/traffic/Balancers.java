@@ -31,7 +31,7 @@ record Balancers(AwsClients aws, Hosts hosts) {
     /** A member as AWS has listed it. */
     record Row(Place place, MemberHealth health) {
         String key() {
-            return Absence.key(place.key(), health.member());
+            return Deregistration.key(place.key(), health.member());
         }
     }
 
@@ -60,7 +60,7 @@ record Balancers(AwsClients aws, Hosts hosts) {
     }
 
     /** Searches the whole region. An instance is also found by the addresses of all its network interfaces. */
-    List<Row> search(Absence.Owner owner, Retry retry) {
+    List<Row> search(Deregistration.Owner owner, Retry retry) {
         if (IpAddress.canonical(owner.id()) != null) {
             // An empty ID matches nothing, so the address counts only in its own VPC.
             return search("", Set.of(owner.id()), () -> known(owner.vpc()).or(() -> onlyVpc(owner.id())), retry);

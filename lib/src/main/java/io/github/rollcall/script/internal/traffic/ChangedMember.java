@@ -7,10 +7,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A member that a call changes.
  *
- * @param absence the record that is stored while the member is out
+ * @param deregistration the record that is stored while the member is out
  */
 @NullMarked
-record ChangedMember(Place place, Absence absence, Origin origin) {
+record ChangedMember(Place place, Deregistration deregistration, Origin origin) {
     /** Where the member was when the call began. */
     enum Origin {
         /** No script had taken it out. */
@@ -24,7 +24,7 @@ record ChangedMember(Place place, Absence absence, Origin origin) {
     }
 
     Member member() {
-        return absence.member();
+        return deregistration.member();
     }
 
     Log log() {
@@ -35,7 +35,7 @@ record ChangedMember(Place place, Absence absence, Origin origin) {
         return origin != Origin.LEAVING;
     }
 
-    ChangedMember with(Absence changed) {
+    ChangedMember with(Deregistration changed) {
         return new ChangedMember(place, changed, origin);
     }
 

@@ -23,7 +23,7 @@ final class LastMemberGuard {
     private static final String CHECKING = "checking";
 
     /** One load balancer at one moment. */
-    private record View(List<ChangedMember> targets, List<MemberHealth> listed, List<Absence> away) {
+    private record View(List<ChangedMember> targets, List<MemberHealth> listed, List<Deregistration> away) {
         Place place() {
             return targets.get(0).place();
         }
@@ -34,7 +34,7 @@ final class LastMemberGuard {
 
         Verdict verdict() {
             return LastMemberRule.judge(
-                    listed, leaving(), away.stream().map(Absence::member).collect(Collectors.toSet()));
+                    listed, leaving(), away.stream().map(Deregistration::member).collect(Collectors.toSet()));
         }
 
         String names() {
@@ -56,12 +56,12 @@ final class LastMemberGuard {
         }
     }
 
-    private final Absences absences;
+    private final DeregistrationRecords records;
     private final List<List<ChangedMember>> byPlace;
     private final List<List<ChangedMember>> covered = new ArrayList<>();
 
-    LastMemberGuard(Absences absences, List<ChangedMember> targets) {
-        this.absences = absences;
+    LastMemberGuard(DeregistrationRecords records, List<ChangedMember> targets) {
+        this.records = records;
         byPlace = List.copyOf(targets.stream()
                 .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
                 .values());
@@ -81,7 +81,7 @@ final class LastMemberGuard {
     /** Waits while another member is about to serve, refuses to take out the last healthy one, and otherwise runs the action. */
     void admit(Retry retry, Runnable action) {
         Optional<View> refused = retry.get(() -> {
-            try (MemberLocks claims = new MemberLocks(absences.folder())) {
+            try (MemberLocks claims = new MemberLocks(records.folder())) {
                 if (!claims.take(CHECKING)) {
                     throw new RollcallException(ExitCode.TEMPORARY, "another script is about to take a member out");
                 }
@@ -115,7 +115,7 @@ final class LastMemberGuard {
             if (view.verdict() == Verdict.COVERED
                     && view.targets.stream()
                             .anyMatch(one -> one.origin() == ChangedMember.Origin.UNRECORDED
-                                    && one.absence().wasHealthy())) {
+                                    && one.deregistration().wasHealthy())) {
                 covered.add(view.targets);
             }
         }
@@ -139,7 +139,7 @@ final class LastMemberGuard {
     private View view(List<ChangedMember> targets) {
         Place place = targets.get(0).place();
         List<MemberHealth> listed = place.balancer().health();
-        return new View(targets, listed, absences.in(place, listed));
+        return new View(targets, listed, records.in(place, listed));
     }
 
     private static void warnIfLast(View view) {

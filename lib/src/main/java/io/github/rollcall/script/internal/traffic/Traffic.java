@@ -131,7 +131,7 @@ final class Traffic {
     Map<ChangedMember, Boolean> awaitBack(List<ChangedMember> targets, BooleanSupplier isExiting) {
         long start = clock.time().nanoTime();
         Map<Boolean, List<ChangedMember>> byHealth = targets.stream()
-                .collect(Collectors.partitioningBy(one -> one.absence().wasHealthy()));
+                .collect(Collectors.partitioningBy(one -> one.deregistration().wasHealthy()));
         Map<ChangedMember, Boolean> back = new LinkedHashMap<>();
         await(
                         byHealth.getOrDefault(false, List.of()),
@@ -225,7 +225,8 @@ final class Traffic {
         /** If an earlier run was interrupted while it registered the member, AWS can still report it as absent. */
         @Override
         public Set<TrafficRule.Premise> premises() {
-            return target.absence().isReturning() && clock.time().since(start).compareTo(TrafficRule.VISIBLE_WITHIN) < 0
+            return target.deregistration().isReturning()
+                            && clock.time().since(start).compareTo(TrafficRule.VISIBLE_WITHIN) < 0
                     ? Set.of(TrafficRule.Premise.RECENT_REGISTRATION)
                     : Set.of();
         }
@@ -251,9 +252,9 @@ final class Traffic {
         /** Right after an unfinished drain, AWS can still report the health from before the deregistration. */
         @Override
         public Set<TrafficRule.Premise> premises() {
-            Absence absence = target.absence();
-            Duration age = Duration.between(absence.since(), clock.time().instant());
-            return !absence.isDrained() && age.abs().compareTo(TrafficRule.VISIBLE_WITHIN) < 0
+            Deregistration record = target.deregistration();
+            Duration age = Duration.between(record.since(), clock.time().instant());
+            return !record.isDrained() && age.abs().compareTo(TrafficRule.VISIBLE_WITHIN) < 0
                     ? Set.of(TrafficRule.Premise.RECENT_DEREGISTRATION)
                     : Set.of();
         }

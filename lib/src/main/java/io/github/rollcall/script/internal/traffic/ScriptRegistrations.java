@@ -6,10 +6,10 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.script.Registration;
-import io.github.rollcall.script.internal.traffic.Absence.Intent;
-import io.github.rollcall.script.internal.traffic.Absence.Owner;
 import io.github.rollcall.script.internal.traffic.Balancers.Row;
 import io.github.rollcall.script.internal.traffic.ChangedMember.Origin;
+import io.github.rollcall.script.internal.traffic.Deregistration.Intent;
+import io.github.rollcall.script.internal.traffic.Deregistration.Owner;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
@@ -33,26 +33,26 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What the entry point does with load balancers. It combines what AWS lists with what earlier runs have left out, and gives
- * the members of each change to an {@link Outing}. The methods are described in {@code Rollcall}. Thread-safe.
+ * the members of each change to a {@link RegistrationChange}. The methods are described in {@code Rollcall}. Thread-safe.
  */
 @NullMarked
-public final class Outings {
+public final class ScriptRegistrations {
     private static final Log LOG = Log.of("rollcall");
 
     private final Balancers balancers;
     private final ScriptClock clock;
     private final ScriptLife life = ScriptLife.current();
-    private final Absences absences;
+    private final DeregistrationRecords records;
 
     /**
      * Creates the state of one run of a script, without making a request.
      *
-     * @param state the folder in which the absences are recorded, with one subfolder per region
+     * @param state the folder in which the records are recorded, with one subfolder per region
      */
-    public Outings(AwsClients aws, Hosts hosts, ScriptClock clock, Path state) {
+    public ScriptRegistrations(AwsClients aws, Hosts hosts, ScriptClock clock, Path state) {
         this.balancers = new Balancers(aws, hosts);
         this.clock = clock;
-        this.absences = new Absences(() -> state.resolve(aws.region()), hosts, clock.time(), life);
+        this.records = new DeregistrationRecords(() -> state.resolve(aws.region()), hosts, clock.time(), life);
     }
 
     /** Returns the members that an earlier run left out, followed by the other members. */
@@ -75,13 +75,13 @@ public final class Outings {
             Map<String, Registration> listed = new LinkedHashMap<>();
             rows.forEach(row -> listed.put(row.key(), registration(row)));
             List<Registration> leftOut = new ArrayList<>();
-            for (Absence absence :
+            for (Deregistration record :
                     unfinishedIn(place, rows.stream().map(Row::health).toList())) {
-                Registration current = listed.remove(absence.key());
-                leftOut.add(current == null ? absence.asRegistration() : current);
+                Registration current = listed.remove(record.key());
+                leftOut.add(current == null ? record.asRegistration() : current);
             }
             // An instance that is back here can still be out of another load balancer.
-            Set<String> unfinished = absences.unfinishedOwners();
+            Set<String> unfinished = records.unfinishedOwners();
             return new Listing(
                     List.copyOf(leftOut),
                     listed.values().stream()
@@ -94,18 +94,18 @@ public final class Outings {
     }
 
     /** If the end of a run cannot be observed, its {@code takeOut} may have been final. Such members only cause a warning. */
-    private List<Absence> unfinishedIn(Place place, List<MemberHealth> listed) {
-        List<Absence> takenOut = absences.takenOutByThisScript(place, listed).stream()
-                .filter(absence -> place.selects(absence.member()))
+    private List<Deregistration> unfinishedIn(Place place, List<MemberHealth> listed) {
+        List<Deregistration> takenOut = records.takenOutByThisScript(place, listed).stream()
+                .filter(record -> place.selects(record.member()))
                 .toList();
-        takenOut.forEach(absence -> Log.of(absence.balancer())
+        takenOut.forEach(record -> Log.of(record.balancer())
                 .warn(
-                        "an earlier run of this script took it out and did not put it back; " + absence.remedy(),
+                        "an earlier run of this script took it out and did not put it back; " + record.remedy(),
                         "member",
-                        absence.member()));
+                        record.member()));
         return Stream.concat(
-                        absences.in(place, listed).stream()
-                                .filter(absence -> place.selects(absence.member()) && absences.isAbandoned(absence)),
+                        records.in(place, listed).stream()
+                                .filter(record -> place.selects(record.member()) && records.isAbandoned(record)),
                         life.isObserved() ? takenOut.stream() : Stream.empty())
                 .toList();
     }
@@ -122,11 +122,11 @@ public final class Outings {
      * @param vpc the VPC of an address, or an empty string
      */
     public List<Registration> registrations(String instance, String vpc) {
-        Found found = search(
+        SearchResult found = search(
                 owner(instance, vpc),
                 clock.retry().when(e -> e.exit() == ExitCode.TEMPORARY).within(Traffic.WHILE_THROTTLED));
-        found.leftOut().forEach(absence -> Log.of(absence.balancer())
-                .info("a script took it out; " + absence.remedy(), "member", absence.member()));
+        found.leftOut().forEach(record -> Log.of(record.balancer())
+                .info("a script took it out; " + record.remedy(), "member", record.member()));
         return found;
     }
 
@@ -141,69 +141,69 @@ public final class Outings {
     }
 
     /** An instance that is registered without a record has been in service since {@code takeOut}, which was then final. */
-    private Found search(Owner owner, Retry retry) {
+    private SearchResult search(Owner owner, Retry retry) {
         List<Row> rows = balancers.search(owner, retry);
-        List<Absence> recorded = absences.of(owner, rows);
-        Set<String> keys = recorded.stream().map(Absence::key).collect(Collectors.toSet());
+        List<Deregistration> recorded = records.of(owner, rows);
+        Set<String> keys = recorded.stream().map(Deregistration::key).collect(Collectors.toSet());
         boolean hasServed = rows.stream().anyMatch(row -> row.health().mayBeRegistered() && !keys.contains(row.key()));
-        return new Found(
+        return new SearchResult(
                 owner,
-                rows.stream().map(Outings::registration).toList(),
+                rows.stream().map(ScriptRegistrations::registration).toList(),
                 recorded.stream()
-                        .filter(absence -> absence.isTemporary() || !hasServed)
+                        .filter(record -> record.isTemporary() || !hasServed)
                         .toList());
     }
 
     /** Deregisters the members and waits for their drain. */
     public void takeOut(List<Registration> members, Duration timeout) {
         Traffic traffic = new Traffic(clock, timeout);
-        List<Absence> leftOut = members instanceof Found found ? found.leftOut() : List.of();
-        if (members instanceof Found found) {
+        List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
+        if (members instanceof SearchResult found) {
             if (found.isEmpty() && leftOut.isEmpty()) {
                 LOG.warn(nowhere(found.owner()).getMessage() + ", so nothing was taken out");
             }
             // These records are from before the instance last served, and must not be put back with the new ones.
-            absences.recordedFor(found.owner()).stream()
-                    .filter(old -> !old.isTemporary() && !leftOut.contains(old) && absences.isAbandoned(old))
-                    .forEach(absences::forget);
+            records.recordedFor(found.owner()).stream()
+                    .filter(old -> !old.isTemporary() && !leftOut.contains(old) && records.isAbandoned(old))
+                    .forEach(records::forget);
         }
-        new Outing(clock, absences, traffic).takeOut(targets(members, leftOut, Call.TAKE_OUT, traffic));
+        new RegistrationChange(clock, records, traffic).takeOut(targets(members, leftOut, Call.TAKE_OUT, traffic));
     }
 
     /** Registers the members and waits for their return. */
     public void putBack(List<Registration> members, Duration timeout) {
         Traffic traffic = new Traffic(clock, timeout);
-        List<Absence> leftOut = members instanceof Found found ? found.leftOut() : List.of();
-        new Outing(clock, absences, traffic).putBack(targets(members, leftOut, Call.PUT_BACK, traffic));
+        List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
+        new RegistrationChange(clock, records, traffic).putBack(targets(members, leftOut, Call.PUT_BACK, traffic));
     }
 
     /** Puts back every recorded registration of an instance or address. */
     public void putBack(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
         Traffic traffic = new Traffic(clock, timeout);
-        List<ChangedMember> targets = targets(List.of(), absences.recordedFor(owner), Call.PUT_BACK, traffic);
+        List<ChangedMember> targets = targets(List.of(), records.recordedFor(owner), Call.PUT_BACK, traffic);
         if (targets.isEmpty()) {
             traffic.throwFailures();
-            Found found = search(owner, traffic.retry());
+            SearchResult found = search(owner, traffic.retry());
             if (found.isEmpty() || !found.stream().allMatch(Registration::isHealthy)) {
                 throw new RollcallException(
                         ExitCode.CONFIG,
-                        instance + " is not in service, and " + absences.folder() + " has no record of where it was;"
+                        instance + " is not in service, and " + records.folder() + " has no record of where it was;"
                                 + " check the region and the user, or pass Registration.of(BALANCER, ID) to putBack");
             }
             LOG.info("nothing to put back, because it is in service", "member", instance);
             return;
         }
-        try (MemberLocks claims = new MemberLocks(absences.folder())) {
+        try (MemberLocks claims = new MemberLocks(records.folder())) {
             claim(claims, targets);
-            new Outing(clock, absences, traffic).putBack(targets);
+            new RegistrationChange(clock, records, traffic).putBack(targets);
         }
     }
 
     /** Runs a block while an instance or address is out of every load balancer. */
     public void whileOut(String instance, Duration timeout, Runnable block) {
         Owner owner = owner(instance, "");
-        Found found;
+        SearchResult found;
         try {
             found = search(owner, new Traffic(clock, timeout).retry());
         } catch (RollcallException e) {
@@ -215,20 +215,20 @@ public final class Outings {
     /** Runs a block while the members are out. */
     public void whileOut(List<Registration> members, Duration timeout, Runnable block) {
         Traffic traffic = new Traffic(clock, timeout);
-        List<Absence> leftOut = members instanceof Found found
-                ? found.leftOut().stream().filter(Absence::isTemporary).toList()
+        List<Deregistration> leftOut = members instanceof SearchResult found
+                ? found.leftOut().stream().filter(Deregistration::isTemporary).toList()
                 : List.of();
         List<ChangedMember> targets = targets(members, leftOut, Call.WHILE_OUT, traffic);
         traffic.throwFailures();
         if (targets.isEmpty()) {
-            throw members instanceof Found found
+            throw members instanceof SearchResult found
                     ? nowhere(found.owner())
                     : new RollcallException(
                             ExitCode.CONFIG, "the list of registrations is empty, so the block did not run");
         }
-        try (MemberLocks claims = new MemberLocks(absences.folder())) {
+        try (MemberLocks claims = new MemberLocks(records.folder())) {
             claim(claims, targets);
-            new Outing(clock, absences, traffic).whileOut(targets, block);
+            new RegistrationChange(clock, records, traffic).whileOut(targets, block);
         }
     }
 
@@ -240,7 +240,7 @@ public final class Outings {
     }
 
     private String reminders(Owner owner) {
-        List<Absence> recorded = absences.recordedFor(owner);
+        List<Deregistration> recorded = records.recordedFor(owner);
         return recorded.isEmpty()
                 ? ""
                 : "; a script took out " + recorded + "; " + recorded.get(0).remedy();
@@ -248,7 +248,7 @@ public final class Outings {
 
     private static void claim(MemberLocks claims, List<ChangedMember> targets) {
         for (ChangedMember one : targets) {
-            if (!claims.take(one.absence().key())) {
+            if (!claims.take(one.deregistration().key())) {
                 throw new RollcallException(
                         ExitCode.TEMPORARY, one + " is being handled by a script that is still running");
             }
@@ -262,11 +262,12 @@ public final class Outings {
     }
 
     /** Looks up the load balancers. A lookup that fails is left to {@code traffic}, and its members are omitted. */
-    private List<ChangedMember> targets(List<Registration> members, List<Absence> leftOut, Call call, Traffic traffic) {
+    private List<ChangedMember> targets(
+            List<Registration> members, List<Deregistration> leftOut, Call call, Traffic traffic) {
         Set<String> given = members.stream().map(Registration::balancer).collect(Collectors.toSet());
         List<String> names = Stream.concat(
                         members.stream().map(Registration::balancer),
-                        leftOut.stream().map(Absence::balancer))
+                        leftOut.stream().map(Deregistration::balancer))
                 .distinct()
                 .toList();
         Map<String, Place> places = new HashMap<>();
@@ -281,20 +282,19 @@ public final class Outings {
             }
         });
         Map<String, ChangedMember> targets = new LinkedHashMap<>();
-        Optional<Owner> owner = members instanceof Found found ? Optional.of(found.owner()) : Optional.empty();
+        Optional<Owner> owner = members instanceof SearchResult found ? Optional.of(found.owner()) : Optional.empty();
         for (Registration member : members) {
             Place place = places.get(member.balancer());
             if (place != null) {
                 ChangedMember target = target(place, member, owner, call);
-                targets.putIfAbsent(target.absence().key(), target);
+                targets.putIfAbsent(target.deregistration().key(), target);
             }
         }
-        for (Absence absence : leftOut) {
-            Place place = places.get(absence.balancer());
+        for (Deregistration record : leftOut) {
+            Place place = places.get(record.balancer());
             // A target group with another ARN has been replaced, or belongs to another account.
-            if (place != null && place.key().equals(absence.place())) {
-                targets.putIfAbsent(
-                        absence.key(), new ChangedMember(place, absence.with(intent(call)), Origin.LEFT_OUT));
+            if (place != null && place.key().equals(record.place())) {
+                targets.putIfAbsent(record.key(), new ChangedMember(place, record.with(intent(call)), Origin.LEFT_OUT));
             }
         }
         return List.copyOf(targets.values());
@@ -304,23 +304,23 @@ public final class Outings {
         Member member = place.member(given.id(), given.port());
         boolean isOut = given.state() == State.DRAINING || given.state() == State.ABSENT;
         // whileOut must not undo a takeOut, such as that of drain-node.
-        Optional<Absence> recorded = absences.find(Absence.key(place.key(), member))
-                .filter(absence -> absence.isTemporary() || call != Call.WHILE_OUT);
-        Absence absence = new Absence(
+        Optional<Deregistration> recorded = records.find(Deregistration.key(place.key(), member))
+                .filter(record -> record.isTemporary() || call != Call.WHILE_OUT);
+        Deregistration record = new Deregistration(
                 place.name(),
                 place.key(),
                 member,
-                owner.or(() -> recorded.map(Absence::owner)).orElseGet(() -> new Owner(member.id(), "")),
+                owner.or(() -> recorded.map(Deregistration::owner)).orElseGet(() -> new Owner(member.id(), "")),
                 intent(call),
-                given.isHealthy() || recorded.filter(Absence::wasHealthy).isPresent(),
-                recorded.filter(Absence::isDrained).isPresent(),
-                recorded.filter(Absence::isReturning).isPresent(),
-                recorded.map(Absence::since).orElse(Instant.EPOCH),
+                given.isHealthy() || recorded.filter(Deregistration::wasHealthy).isPresent(),
+                recorded.filter(Deregistration::isDrained).isPresent(),
+                recorded.filter(Deregistration::isReturning).isPresent(),
+                recorded.map(Deregistration::since).orElse(Instant.EPOCH),
                 "");
         if (recorded.isPresent()) {
-            return new ChangedMember(place, absence, isOut ? Origin.LEFT_OUT : Origin.RECORDED);
+            return new ChangedMember(place, record, isOut ? Origin.LEFT_OUT : Origin.RECORDED);
         }
-        return new ChangedMember(place, absence, given.state() == State.DRAINING ? Origin.LEAVING : Origin.UNRECORDED);
+        return new ChangedMember(place, record, given.state() == State.DRAINING ? Origin.LEAVING : Origin.UNRECORDED);
     }
 
     private static Intent intent(Call call) {

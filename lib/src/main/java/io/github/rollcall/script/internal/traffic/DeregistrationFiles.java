@@ -22,22 +22,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Stores the absences of one region, each in its own file, so that concurrent scripts never overwrite each other. A
+ * Stores the records of one region, each in its own file, so that concurrent scripts never overwrite each other. A
  * folder that cannot be used causes a warning, because scripts also run on read-only file systems.
  */
 @NullMarked
-record AbsenceFiles(Path folder) {
+record DeregistrationFiles(Path folder) {
     private static final String SUFFIX = ".properties";
     private static final Log LOG = Log.of("rollcall");
 
-    List<Absence> all() {
+    List<Deregistration> all() {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(SUFFIX))
                     .flatMap(file -> read(file).stream())
-                    .sorted(Comparator.comparing(Absence::key))
+                    .sorted(Comparator.comparing(Deregistration::key))
                     .toList();
         } catch (IOException e) {
             LOG.warn("cannot read which members are out: " + folder + ": " + RollcallException.reason(e));
@@ -45,38 +45,38 @@ record AbsenceFiles(Path folder) {
         }
     }
 
-    Optional<Absence> find(String key) {
+    Optional<Deregistration> find(String key) {
         return Files.exists(file(key)) ? read(file(key)) : Optional.empty();
     }
 
     /** Replaces the file in one step. */
-    void save(Absence absence) throws IOException {
+    void save(Deregistration record) throws IOException {
         Properties fields = new Properties();
-        fields.setProperty("balancer", absence.balancer());
-        fields.setProperty("place", absence.place());
-        fields.setProperty("id", absence.member().id());
-        fields.setProperty("port", Objects.toString(absence.member().port(), ""));
-        fields.setProperty("owner", absence.owner().id());
-        fields.setProperty("vpc", absence.owner().vpc());
-        fields.setProperty("intent", absence.intent().name());
-        fields.setProperty("wasHealthy", String.valueOf(absence.wasHealthy()));
-        fields.setProperty("isDrained", String.valueOf(absence.isDrained()));
-        fields.setProperty("isReturning", String.valueOf(absence.isReturning()));
-        fields.setProperty("since", absence.since().toString());
-        fields.setProperty("script", absence.script());
+        fields.setProperty("balancer", record.balancer());
+        fields.setProperty("place", record.place());
+        fields.setProperty("id", record.member().id());
+        fields.setProperty("port", Objects.toString(record.member().port(), ""));
+        fields.setProperty("owner", record.owner().id());
+        fields.setProperty("vpc", record.owner().vpc());
+        fields.setProperty("intent", record.intent().name());
+        fields.setProperty("wasHealthy", String.valueOf(record.wasHealthy()));
+        fields.setProperty("isDrained", String.valueOf(record.isDrained()));
+        fields.setProperty("isReturning", String.valueOf(record.isReturning()));
+        fields.setProperty("since", record.since().toString());
+        fields.setProperty("script", record.script());
         Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
         // Unlike a channel, this stream also works on an interrupted thread.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
             fields.store(out, "A script took this member out. Delete this file if it is meant to stay out.");
             out.getFD().sync();
-            Files.move(next, file(absence.key()), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(next, file(record.key()), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(next);
         }
     }
 
-    void forget(Absence absence) {
-        Path file = file(absence.key());
+    void forget(Deregistration record) {
+        Path file = file(record.key());
         try {
             if (Files.exists(file)) {
                 Files.delete(file);
@@ -92,17 +92,17 @@ record AbsenceFiles(Path folder) {
         return folder.resolve(Digests.of(key, 24) + SUFFIX);
     }
 
-    private static Optional<Absence> read(Path file) {
+    private static Optional<Deregistration> read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             Properties fields = new Properties();
             fields.load(in);
             String port = field(fields, "port");
-            return Optional.of(new Absence(
+            return Optional.of(new Deregistration(
                     field(fields, "balancer"),
                     field(fields, "place"),
                     new Member(field(fields, "id"), port.isEmpty() ? null : Integer.valueOf(port)),
-                    new Absence.Owner(field(fields, "owner"), field(fields, "vpc")),
-                    Absence.Intent.valueOf(field(fields, "intent")),
+                    new Deregistration.Owner(field(fields, "owner"), field(fields, "vpc")),
+                    Deregistration.Intent.valueOf(field(fields, "intent")),
                     Boolean.parseBoolean(field(fields, "wasHealthy")),
                     Boolean.parseBoolean(field(fields, "isDrained")),
                     Boolean.parseBoolean(field(fields, "isReturning")),

@@ -15,24 +15,24 @@ import org.jspecify.annotations.NullMarked;
  * record is deleted only after its return was observed. If the call fails or the process exits, it logs what is still out.
  */
 @NullMarked
-final class Outing {
+final class RegistrationChange {
     private final ScriptClock clock;
-    private final Absences absences;
+    private final DeregistrationRecords records;
     private final Traffic traffic;
     private final ExitWatch exit = new ExitWatch(this::report);
 
     /** Holds the members that may be out, by key. The thread of a shutdown hook also reads it. */
     private final Map<String, ChangedMember> out = new ConcurrentSkipListMap<>();
 
-    Outing(ScriptClock clock, Absences absences, Traffic traffic) {
+    RegistrationChange(ScriptClock clock, DeregistrationRecords records, Traffic traffic) {
         this.clock = clock;
-        this.absences = absences;
+        this.records = records;
         this.traffic = traffic;
     }
 
     void takeOut(List<ChangedMember> targets) {
         watched(() -> {
-            new LastMemberGuard(absences, targets).warn();
+            new LastMemberGuard(records, targets).warn();
             record(targets);
             drain(targets);
         });
@@ -50,10 +50,10 @@ final class Outing {
     void whileOut(List<ChangedMember> targets, Runnable block) {
         targets.stream().filter(one -> one.origin() == Origin.LEFT_OUT).forEach(one -> {
             one.log().info("continuing after an earlier run left it out", "member", one.member());
-            out.put(one.absence().key(), one);
+            out.put(one.deregistration().key(), one);
         });
         watched(() -> {
-            LastMemberGuard guard = new LastMemberGuard(absences, targets);
+            LastMemberGuard guard = new LastMemberGuard(records, targets);
             guard.admit(traffic.retry(), () -> record(targets));
             drainOrUndo(targets, guard);
             block.run();
@@ -76,13 +76,13 @@ final class Outing {
     }
 
     private void record(List<ChangedMember> targets) {
-        update(targets, absence -> absence.deregisteredAt(clock.time().instant()));
+        update(targets, record -> record.deregisteredAt(clock.time().instant()));
     }
 
     private void drain(List<ChangedMember> targets) {
         List<ChangedMember> deregistered = traffic.deregister(targets);
         record(targets);
-        update(traffic.awaitDrained(deregistered), Absence::drained);
+        update(traffic.awaitDrained(deregistered), Deregistration::drained);
         traffic.throwFailures();
     }
 
@@ -127,34 +127,34 @@ final class Outing {
                 .warn("stays out, because it was already draining", "member", one.member()));
         update(
                 targets.stream()
-                        .filter(one -> out.containsKey(one.absence().key()))
+                        .filter(one -> out.containsKey(one.deregistration().key()))
                         .toList(),
-                Absence::returning);
+                Deregistration::returning);
         List<ChangedMember> registered =
                 traffic.register(targets.stream().filter(ChangedMember::isOurs).toList());
         traffic.awaitBack(registered, exit::isExiting).forEach((one, isConfirmed) -> {
             if (isConfirmed) {
-                absences.forget(one.absence());
+                records.forget(one.deregistration());
             }
-            out.remove(one.absence().key());
+            out.remove(one.deregistration().key());
         });
         traffic.throwFailures();
     }
 
-    private void update(List<ChangedMember> targets, Function<Absence, Absence> change) {
+    private void update(List<ChangedMember> targets, Function<Deregistration, Deregistration> change) {
         latest(targets).stream()
                 .filter(ChangedMember::isOurs)
-                .forEach(one -> remember(one.with(change.apply(one.absence()))));
+                .forEach(one -> remember(one.with(change.apply(one.deregistration()))));
     }
 
     private void remember(ChangedMember target) {
-        absences.save(target.absence());
-        out.put(target.absence().key(), target);
+        records.save(target.deregistration());
+        out.put(target.deregistration().key(), target);
     }
 
     private List<ChangedMember> latest(List<ChangedMember> targets) {
         return targets.stream()
-                .map(one -> out.getOrDefault(one.absence().key(), one))
+                .map(one -> out.getOrDefault(one.deregistration().key(), one))
                 .toList();
     }
 
@@ -162,8 +162,8 @@ final class Outing {
         for (String key : List.copyOf(out.keySet())) {
             ChangedMember one = out.remove(key);
             if (one != null) {
-                String state = one.absence().isReturning() ? "is not confirmed to be back" : "stays out";
-                one.log().warn(state + "; " + absences.remedy(one.absence()), "member", one.member());
+                String state = one.deregistration().isReturning() ? "is not confirmed to be back" : "stays out";
+                one.log().warn(state + "; " + records.remedy(one.deregistration()), "member", one.member());
             }
         }
     }

@@ -10,23 +10,23 @@ import org.jspecify.annotations.NullMarked;
  * list on unchanged, the registrations that an earlier run left out are included in the change.
  */
 @NullMarked
-final class Found extends AbstractList<Registration> {
-    private final Absence.Owner owner;
+final class SearchResult extends AbstractList<Registration> {
+    private final Deregistration.Owner owner;
     private final List<Registration> listed;
-    private final List<Absence> leftOut;
+    private final List<Deregistration> leftOut;
 
-    Found(Absence.Owner owner, List<Registration> listed, List<Absence> leftOut) {
+    SearchResult(Deregistration.Owner owner, List<Registration> listed, List<Deregistration> leftOut) {
         this.owner = owner;
         this.listed = List.copyOf(listed);
         this.leftOut = List.copyOf(leftOut);
     }
 
-    Absence.Owner owner() {
+    Deregistration.Owner owner() {
         return owner;
     }
 
-    /** Returns the absences that still applied at the time of the search. */
-    List<Absence> leftOut() {
+    /** Returns the records that still applied at the time of the search. */
+    List<Deregistration> leftOut() {
         return leftOut;
     }
 

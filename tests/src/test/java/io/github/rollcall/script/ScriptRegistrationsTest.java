@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of {@code takeOut}, {@code putBack} and {@code whileOut}, on a simulated clock. */
-class OutingsTest {
+class ScriptRegistrationsTest {
     private static final Member FIRST = new Member("i-1", 8080);
     private static final Member SECOND = new Member("i-2", 8080);
     private static final String REMEDY = "rc.putBack(\"i-1\")";

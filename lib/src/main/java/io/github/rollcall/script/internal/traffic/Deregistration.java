@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param script the {@link ScriptLife#id} of a run that called {@code takeOut} and is not known to have finished, or an empty string
  */
 @NullMarked
-record Absence(
+record Deregistration(
         String balancer,
         String place,
         Member member,
@@ -62,24 +62,26 @@ record Absence(
         return intent == Intent.TEMPORARY;
     }
 
-    Absence with(Intent changed) {
-        return new Absence(balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script);
+    Deregistration with(Intent changed) {
+        return new Deregistration(
+                balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script);
     }
 
-    Absence withScript(String changed) {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, isDrained, isReturning, since, changed);
+    Deregistration withScript(String changed) {
+        return new Deregistration(
+                balancer, place, member, owner, intent, wasHealthy, isDrained, isReturning, since, changed);
     }
 
-    Absence deregisteredAt(Instant time) {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script);
+    Deregistration deregisteredAt(Instant time) {
+        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script);
     }
 
-    Absence drained() {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, true, false, since, script);
+    Deregistration drained() {
+        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, true, false, since, script);
     }
 
-    Absence returning() {
-        return new Absence(balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script);
+    Deregistration returning() {
+        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script);
     }
 
     Registration asRegistration() {

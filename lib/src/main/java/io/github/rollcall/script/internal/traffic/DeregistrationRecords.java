@@ -1,0 +1,219 @@
+package io.github.rollcall.script.internal.traffic;
+
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Remembers which members scripts have taken out, and decides when such a record no longer applies. Thread-safe. */
+@NullMarked
+final class DeregistrationRecords {
+    /** A member that AWS reports in service this long after its deregistration has really been registered again. */
+    private static final Duration SETTLED = Duration.ofSeconds(30);
+
+    /** EC2 lists a terminated instance for about an hour. */
+    private static final Duration LISTED_BY_EC2 = Duration.ofHours(1);
+
+    private static final Duration KEPT_IF_INDEFINITE = Duration.ofDays(30);
+
+    private static final String RUNNING = "running ";
+
+    private final Supplier<Path> folder;
+    private final Hosts hosts;
+    private final InstantSource clock;
+    private final ScriptLife life;
+    private final Set<String> awaitingTheEnd = ConcurrentHashMap.newKeySet();
+    private final Set<String> ofThisRun = ConcurrentHashMap.newKeySet();
+    private final Set<String> unsaved = ConcurrentHashMap.newKeySet();
+
+    DeregistrationRecords(Supplier<Path> folder, Hosts hosts, InstantSource clock, ScriptLife life) {
+        this.folder = folder;
+        this.hosts = hosts;
+        this.clock = clock;
+        this.life = life;
+    }
+
+    private DeregistrationFiles files() {
+        return new DeregistrationFiles(folder.get());
+    }
+
+    Path folder() {
+        return folder.get();
+    }
+
+    Optional<Deregistration> find(String key) {
+        return files().find(key);
+    }
+
+    void save(Deregistration record) {
+        if (!record.isTemporary() && life.isObserved() && awaitingTheEnd.add(record.key())) {
+            settleAtTheEnd(record.key());
+        }
+        write(record.withScript(record.isTemporary() ? "" : life.id()));
+    }
+
+    /** A {@code takeOut} becomes final when its script finishes. Until then, a claim shows that the script is still running. */
+    private void settleAtTheEnd(String key) {
+        MemberLocks running = new MemberLocks(folder());
+        running.take(RUNNING + key);
+        life.onEnd(isFinished -> {
+            try (running) {
+                find(key).filter(record -> record.script().equals(life.id())).ifPresent(record -> {
+                    if (isFinished) {
+                        write(record.withScript(""));
+                    } else {
+                        Log.of(record.balancer())
+                                .warn(
+                                        "stays out after the script stopped early; " + record.remedy(),
+                                        "member",
+                                        record.member());
+                    }
+                });
+            }
+        });
+    }
+
+    private void write(Deregistration record) {
+        ofThisRun.add(record.key());
+        try {
+            files().save(record);
+            unsaved.remove(record.key());
+        } catch (IOException e) {
+            if (unsaved.add(record.key())) {
+                Log.of(record.balancer())
+                        .warn(
+                                "a later run will not know that this member is out, because " + folder()
+                                        + " cannot be written: " + RollcallException.reason(e)
+                                        + "; set XDG_STATE_HOME to a writable folder",
+                                "member",
+                                record.member());
+            }
+        }
+    }
+
+    void forget(Deregistration record) {
+        files().forget(record);
+        ofThisRun.remove(record.key());
+    }
+
+    /** Returns the sentence that tells the operator how to bring a member back. */
+    String remedy(Deregistration record) {
+        if (!unsaved.contains(record.key())) {
+            return record.remedy();
+        }
+        Integer port = record.member().port();
+        return "to bring it back, run rc.putBack(List.of(Registration.of(\"%s\", \"%s\"%s)), Duration.ofMinutes(10)) in the shell"
+                .formatted(record.balancer(), record.member().id(), port == null ? "" : ", " + port);
+    }
+
+    /** Returns true if the record comes from another run, and that run has ended. */
+    boolean isAbandoned(Deregistration record) {
+        return !ofThisRun.contains(record.key()) && !MemberLocks.isTaken(folder(), record.key());
+    }
+
+    /** Returns the temporary records of one load balancer, given its current members. */
+    List<Deregistration> in(Place place, List<MemberHealth> listed) {
+        return current(
+                record -> record.isTemporary() && record.place().equals(place.key()),
+                record -> isInService(record, listed));
+    }
+
+    /**
+     * Returns the members of one load balancer that are still out after an earlier run of this script passed them to {@code
+     * takeOut} and was not seen to finish.
+     */
+    List<Deregistration> takenOutByThisScript(Place place, List<MemberHealth> listed) {
+        return current(
+                record -> record.script().equals(life.id())
+                        && record.place().equals(place.key())
+                        && isAbandoned(record)
+                        && !MemberLocks.isTaken(folder(), RUNNING + record.key())
+                        && !(isInService(record, listed) && isOlder(record, SETTLED)),
+                record -> isInService(record, listed));
+    }
+
+    private static boolean isInService(Deregistration record, List<MemberHealth> listed) {
+        return listed.stream()
+                .anyMatch(health -> health.member().equals(record.member()) && health.state() == State.IN_SERVICE);
+    }
+
+    /** Returns the records of an instance or address, given the registrations that a search has found. */
+    List<Deregistration> of(Deregistration.Owner owner, List<Balancers.Row> listed) {
+        return current(record -> record.belongsTo(owner), record -> listed.stream()
+                .anyMatch(row -> row.key().equals(record.key()) && row.health().state() == State.IN_SERVICE));
+    }
+
+    /** Returns the instances and addresses that an earlier run has left out of any load balancer. */
+    Set<String> unfinishedOwners() {
+        return files().all().stream()
+                .filter(record -> record.isTemporary() && isAbandoned(record))
+                .map(record -> record.owner().id())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the records of an instance or address without making a request. */
+    List<Deregistration> recordedFor(Deregistration.Owner owner) {
+        return files().all().stream().filter(record -> record.belongsTo(owner)).toList();
+    }
+
+    private List<Deregistration> current(Predicate<Deregistration> isWanted, Predicate<Deregistration> isInService) {
+        return files().all().stream()
+                .filter(record -> {
+                    boolean hasExpired = !record.isTemporary() && isOlder(record, KEPT_IF_INDEFINITE);
+                    if (hasExpired) {
+                        forget(record);
+                    }
+                    return !hasExpired && isWanted.test(record) && applies(record, isInService.test(record));
+                })
+                .toList();
+    }
+
+    private boolean applies(Deregistration record, boolean isInService) {
+        if (MemberLocks.isTaken(folder(), record.key())) {
+            return true;
+        }
+        if (!isInService) {
+            return !isGone(record);
+        }
+        boolean isBack = record.isTemporary() && isOlder(record, SETTLED);
+        if (isBack) {
+            forget(record);
+        }
+        return !isBack;
+    }
+
+    /** An instance that EC2 does not list may belong to another account, so its record is ignored but not deleted. */
+    private boolean isGone(Deregistration record) {
+        if (!record.owner().id().startsWith("i-")) {
+            return false;
+        }
+        try {
+            Optional<Hosts.Host> host = hosts.find(record.owner().id());
+            if (host.isPresent() && host.get().isTerminated()) {
+                Log.of(record.balancer()).info("was left out and is now terminated", "member", record.member());
+                forget(record);
+                return true;
+            }
+            return host.isEmpty() && isOlder(record, LISTED_BY_EC2);
+        } catch (RollcallException e) {
+            Log.of(record.balancer()).debug("cannot tell whether the instance still exists: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean isOlder(Deregistration record, Duration age) {
+        return record.since().plus(age).isBefore(clock.instant());
+    }
+}
