@@ -165,14 +165,19 @@ public final class DockerServer implements AutoCloseable {
                 "--ip-masq=false");
     }
 
-    /** It runs with its own C library, and so in a root of its own, where only what is bound from our folder is written to. */
+    /** Podman needs its own C library, so it runs in its own root. It writes only to our folder and to its own /dev. */
     private List<String> podman() {
         String start =
                 """
                 ip link set lo up || exit
                 root=$1 ours=$2
                 mount --bind "$root" "$root" && mount -t proc proc "$root/proc" || exit
-                for name in dev sys; do mount --rbind "/$name" "$root/$name" || exit; done
+                mount --rbind /sys "$root/sys" && mount -t tmpfs dev "$root/dev" || exit
+                mkdir "$root/dev/shm" "$root/dev/pts" && ln -s /proc/self/fd pts/ptmx "$root/dev" || exit
+                mount -t devpts -o newinstance pts "$root/dev/pts" || exit
+                for name in null zero full random urandom tty; do
+                  touch "$root/dev/$name" && mount --bind "/dev/$name" "$root/dev/$name" || exit
+                done
                 mkdir -p "$ours/run" "$ours/var/tmp" "$ours/tmp"
                 printf '%s\\n' '[engine]' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' 'runtime = "runc"' \
                   '[network]' 'firewall_driver = "none"' 'network_config_dir = "/run/networks"' \
