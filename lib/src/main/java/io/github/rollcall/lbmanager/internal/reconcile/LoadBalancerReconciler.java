@@ -104,9 +104,8 @@ public final class LoadBalancerReconciler {
             saveRecord(state, snapshot.owned());
             return CONTINUE;
         }
-        Planner.Situation situation =
-                new Planner.Situation(snapshot, actual, desired, hold.get(), nanoTime.getAsLong());
-        return planner.next(situation).accept(new Applier(state, situation));
+        Planner.Input input = new Planner.Input(snapshot, actual, desired, hold.get(), nanoTime.getAsLong());
+        return planner.next(input).accept(new Applier(state, input));
     }
 
     private Observation read(LoadBalancerState state) {
@@ -147,12 +146,12 @@ public final class LoadBalancerReconciler {
         private final Observation.Members actual;
         private final DesiredMembers desired;
 
-        Applier(LoadBalancerState state, Planner.Situation situation) {
+        Applier(LoadBalancerState state, Planner.Input input) {
             this.state = state;
             id = state.id();
-            before = situation.state();
-            actual = situation.actual();
-            desired = situation.desired();
+            before = input.state();
+            actual = input.actual();
+            desired = input.desired();
         }
 
         @Override

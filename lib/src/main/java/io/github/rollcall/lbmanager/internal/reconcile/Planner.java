@@ -23,7 +23,7 @@ public final class Planner {
      * @param hold the reason why removals are suspended in all load balancers, or null
      * @param now the time, as {@link System#nanoTime()}
      */
-    record Situation(
+    record Input(
             LoadBalancerSnapshot state,
             Observation.Members actual,
             DesiredMembers desired,
@@ -48,27 +48,27 @@ public final class Planner {
     }
 
     /** Returns the first step that applies. Registrations come before removals. */
-    public Step next(Situation situation) {
-        LoadBalancerSnapshot state = situation.state();
-        Set<Member> actual = situation.actual().members();
+    public Step next(Input input) {
+        LoadBalancerSnapshot state = input.state();
+        Set<Member> actual = input.actual().members();
         if (!state.isManaged()) {
             return new Step.Adopt();
         }
-        if (ownsAbsentMembers(state, situation.actual())
+        if (ownsAbsentMembers(state, input.actual())
                 && state.reliability() == LoadBalancerSnapshot.Reliability.RELIABLE) {
             return new Step.Disown(Set.copyOf(Sets.intersection(state.owned(), actual)));
         }
-        if (ttlToSet(situation.actual(), situation.desired()).isPresent()) {
+        if (ttlToSet(input.actual(), input.desired()).isPresent()) {
             return new Step.UpdateTtl();
         }
-        Set<Member> wanted = situation.actual().complete(situation.desired().members());
+        Set<Member> wanted = input.actual().complete(input.desired().members());
         Set<Member> missing = Set.copyOf(Sets.difference(wanted, actual));
-        if (state.refusals().areDue(missing, situation.desired().revision(), situation.now())) {
+        if (state.refusals().areDue(missing, input.desired().revision(), input.now())) {
             return state.id().kind() == LoadBalancerId.Kind.ROUTE53
-                    ? new Step.UpdateRecords(recordSetUpdate(situation, missing))
+                    ? new Step.UpdateRecords(recordSetUpdate(input, missing))
                     : new Step.Register(missing);
         }
-        return removal(situation, wanted);
+        return removal(input, wanted);
     }
 
     /** Returns true if {@code --policy owned} has recorded members that are not registered. */
@@ -83,40 +83,38 @@ public final class Planner {
     }
 
     /** Adds first if everything fits. Otherwise it removes in the same change whatever the guards allow. */
-    RecordSetUpdate recordSetUpdate(Situation situation, Set<Member> missing) {
-        Set<Member> actual = situation.actual().members();
-        Set<Member> wanted = situation.desired().members();
+    RecordSetUpdate recordSetUpdate(Input input, Set<Member> missing) {
+        Set<Member> actual = input.actual().members();
+        Set<Member> wanted = input.desired().members();
         RecordSetUpdate addOnly = RecordSetUpdate.fitting(missing, actual, Set.of());
         if (addOnly.overflow().isEmpty()) {
             return addOnly;
         }
-        Set<Member> removable = plan(situation, wanted, situation.hold()).deregister();
+        Set<Member> removable = plan(input, wanted, input.hold()).deregister();
         Set<Member> overflow =
                 RecordSetUpdate.fitting(missing, actual, removable).overflow();
         // The guards must count only the addresses that will really be added.
-        Set<Member> remove = plan(situation, Sets.difference(wanted, overflow), situation.hold())
-                .deregister();
-        if (waitsForSuccessor(situation)) {
+        Set<Member> remove =
+                plan(input, Sets.difference(wanted, overflow), input.hold()).deregister();
+        if (waitsForSuccessor(input)) {
             boolean isIpv6 = RecordSetUpdate.isIpv6(missing.iterator().next());
             remove = oneOf(Sets.filter(remove, member -> RecordSetUpdate.isIpv6(member) == isIpv6));
         }
         return RecordSetUpdate.fitting(missing, actual, remove);
     }
 
-    private Step removal(Situation situation, Set<Member> wanted) {
-        Refusals refusals = situation.state().refusals();
-        String hold = situation.hold();
-        if (hold == null && refusals.leaveTooFew(wanted.size(), situation.now())) {
+    private Step removal(Input input, Set<Member> wanted) {
+        Refusals refusals = input.state().refusals();
+        String hold = input.hold();
+        if (hold == null && refusals.leaveTooFew(wanted.size(), input.now())) {
             hold = "AWS refuses new members, and too few would be left";
         }
-        ChangePlan plan =
-                plan(situation, Sets.difference(wanted, refusals.reasons().keySet()), hold);
+        ChangePlan plan = plan(input, Sets.difference(wanted, refusals.reasons().keySet()), hold);
         if (plan.deregister().isEmpty()) {
             return new Step.Settle(plan);
         }
-        if (!waitsForSuccessor(situation)) {
-            boolean wouldBeEmpty =
-                    plan.deregister().containsAll(situation.actual().members());
+        if (!waitsForSuccessor(input)) {
+            boolean wouldBeEmpty = plan.deregister().containsAll(input.actual().members());
             // Half of the old members keep serving while their places go to new ones.
             return refusals.lackRoom() && wouldBeEmpty
                     ? new Step.Deregister(new ChangePlan(Set.of(), halfOf(plan.deregister()), Set.of(), null))
@@ -128,14 +126,13 @@ public final class Planner {
                 : new Step.Switch(wanted.iterator().next(), plan);
     }
 
-    private ChangePlan plan(Situation situation, Set<Member> wanted, @Nullable String hold) {
-        return ChangePlan.of(
-                wanted, situation.actual().members(), situation.state().owned(), rules, hold);
+    private ChangePlan plan(Input input, Set<Member> wanted, @Nullable String hold) {
+        return ChangePlan.of(wanted, input.actual().members(), input.state().owned(), rules, hold);
     }
 
     @SuppressWarnings("deprecation") // The released DesiredMembers has this type in its signature.
-    private boolean waitsForSuccessor(Situation situation) {
-        return situation.desired().memberClass() == MembershipKey.MemberClass.SINGLE && rules.switchTimeout() != null;
+    private boolean waitsForSuccessor(Input input) {
+        return input.desired().memberClass() == MembershipKey.MemberClass.SINGLE && rules.switchTimeout() != null;
     }
 
     private static Set<Member> halfOf(Set<Member> members) {
