@@ -96,6 +96,32 @@ require_new_replicas() {
   all_serve $new || roll_back "the new replicas are not healthy"
 }
 
+# Even with --no-recreate, Compose stops every replica to recreate a network that has changed.
+# The preview asks for one more container than exists, and leaves out orphans, images and questions.
+refuse_if_compose_would_stop_anything() {
+  existing=$(docker compose ps --all --quiet "$service")
+  preview=$(COMPOSE_PROGRESS=plain COMPOSE_ANSI=never COMPOSE_REMOVE_ORPHANS=false docker compose --dry-run up --detach \
+    --no-deps --no-recreate --no-build --pull never --scale "$service=$(($(echo $existing | wc -w) + 1))" "$service" \
+    </dev/null 2>&1) || say "warning: cannot find out whether Compose would stop a replica: $preview"
+  stopped=$(echo "$preview" | sed -nE 's/.*Container ([^ ]+) +(Stopping|Recreate).*/\1/p' | sort -u | xargs)
+  [ -z "$stopped" ] || fail "Compose would stop $stopped, probably to recreate a changed network; nothing was changed. \
+Add a new network instead of changing this one, or accept a gap and run docker compose up -d" 78
+}
+
+# This script starts no dependency. Compose prints its configuration with a fixed indentation.
+warn_about_skipped_jobs() {
+  docker compose config 2>/dev/null | tr -d "\"'" | awk -v service="$service" '
+    /^[^ ]/ { section = $1 }
+    /^  [^ ]/ { name = $1 }
+    /^    [^ ]/ { setting = $1 }
+    /^      [^ ]/ { job = $1; sub(/:$/, "", job) }
+    /^        condition: service_completed_successfully$/ {
+      if (section == "services:" && name == service ":" && setting == "depends_on:") print job
+    }' | while read -r job; do
+    say "warning: $service depends on $job, which this script does not run; to run it: docker compose run --rm --no-deps $job"
+  done
+}
+
 [ $# -eq 1 ] || fail "usage: deploy.sh SERVICE" 64
 service=$1
 join=${JOIN_SECONDS:-60}
@@ -119,12 +145,17 @@ record=${project}_${service}_deploying
 
 # Two deployments at once would each take the other's new replicas for old ones.
 lock=${TMPDIR:-/tmp}/$record.lock
-if command -v flock >/dev/null; then
-  [ -e "$lock" ] || (umask 022 && set -C && : >"$lock") || true
+[ -e "$lock" ] || (umask 022 && set -C && : >"$lock") 2>/dev/null || true
+if [ ! -r "$lock" ]; then
+  say "warning: cannot open $lock; make sure that no other deployment of $service runs"
+elif command -v flock >/dev/null; then
   exec 9<"$lock"
   flock -n 9 || { say "waiting for another deployment of $service" && flock 9; }
   old=$(docker compose ps --quiet "$service")
 fi
+
+refuse_if_compose_would_stop_anything
+warn_about_skipped_jobs
 
 # The labels of an empty volume record how many replicas the service had, and which. The record applies while one of
 # them runs, so it does not outlive docker compose down.
@@ -158,7 +189,9 @@ docker compose rm --force "$service"
 # This list also has the containers of docker compose run, which are left alone.
 before=$(docker compose ps --all --quiet "$service")
 is_started=yes
-docker compose up --detach --no-deps --no-recreate --scale "$service=$(($(echo $old | wc -w) + replicas))" "$service" || is_started=
+# Without input, Compose keeps a volume that has changed. Recreating it would stop the old replicas.
+docker compose up --detach --no-deps --no-recreate --scale "$service=$(($(echo $old | wc -w) + replicas))" "$service" </dev/null ||
+  is_started=
 after=$(docker compose ps --all --quiet "$service")
 new=$(echo "$after" | grep -vxF "$before" || true)
 marked=

@@ -75,6 +75,65 @@ class ComposeDeployTest {
     }
 
     @Test
+    void aChangedNetworkIsRefusedAndAnAddedNetworkIsDeployed() throws IOException {
+        shop.override(FAST);
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        List<String> old = all();
+        String startedAt = docker.docker("inspect", "--format", "{{.State.StartedAt}}", old.get(0));
+        String mtu = "{driver_opts: {com.docker.network.driver.mtu: '1400'}}";
+        shop.overrideFile("services: {api: {" + FAST + "}}\nnetworks: {default: " + mtu + "}\n");
+
+        ToolRunner.Run refused = deploy(0).env("COMPOSE_PROGRESS", "quiet").run();
+
+        assertThat(refused.exit()).as("%s", refused).isEqualTo(78);
+        assertThat(refused.err()).contains("would stop shop-api-1");
+        assertThat(all()).isEqualTo(old).isEqualTo(healthy());
+        assertThat(docker.docker("inspect", "--format", "{{.State.StartedAt}}", old.get(0)))
+                .isEqualTo(startedAt);
+        assertThat(docker.docker("volume", "ls", "--quiet")).isBlank();
+
+        shop.overrideFile(
+                "services: {api: {" + FAST + ", networks: [default, more]}}\nnetworks: {more: " + mtu + "}\n");
+
+        ToolRunner.Run added = deploy(0).run();
+
+        assertThat(added.exit()).as("%s", added).isZero();
+        assertThat(all()).hasSize(1).doesNotContainAnyElementsOf(old).isEqualTo(containers("network=shop_more"));
+    }
+
+    @Test
+    void aSkippedMigrationIsNamedWithACommandThatRunsIt() throws IOException {
+        String file =
+                """
+                services:
+                  api:
+                    <<: {%s}
+                    depends_on:
+                      db: {condition: service_started}
+                      migrate: {condition: service_completed_successfully}
+                  db: {image: "nginx:stable-alpine", depends_on: {init: {condition: service_completed_successfully}}}
+                  init: {image: "nginx:stable-alpine", command: "sh -c :"}
+                  migrate: {image: "nginx:stable-alpine", command: "sh -c 'echo migrated'"}
+                  %s
+                """;
+        shop.overrideFile(file.formatted(FAST, "retired: {image: 'nginx:stable-alpine'}"));
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        shop.overrideFile(file.formatted(FAST, ""));
+
+        // The removal of an orphan is requested, so it is no reason to refuse.
+        ToolRunner.Run run = deploy(0).env("COMPOSE_REMOVE_ORPHANS", "true").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err().lines().filter(line -> line.startsWith("deploy.sh: ")))
+                .singleElement()
+                .asString()
+                .endsWith("docker compose run --rm --no-deps migrate");
+        assertThat(shop.compose("run", "--rm", "--no-deps", "migrate")).isEqualTo("migrated");
+    }
+
+    @Test
     void crashingReplicasAreReplacedDespiteAnInterruption() throws IOException {
         shop.override(FAST + ", command: 'sh -c \"exit 1\"'");
         shop.compose("up", "-d", "--scale", "api=2");

@@ -64,7 +64,12 @@ final class ComposeProject {
 
     /** Replaces the settings that are added to the example's service, given as one line of YAML. */
     void override(String settings) throws IOException {
-        Files.writeString(folder.resolve("override.yaml"), "services: {api: {" + settings + "}}\n");
+        overrideFile("services: {api: {" + settings + "}}\n");
+    }
+
+    /** Replaces the whole Compose file that is merged into the example. */
+    void overrideFile(String yaml) throws IOException {
+        Files.writeString(folder.resolve("override.yaml"), yaml);
     }
 
     /** Runs {@code docker compose}, expects success, and returns its output. */

@@ -2,11 +2,13 @@ package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -19,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Disturbs examples/compose/deploy.sh at each of its commands and runs it again, with a script in place of Docker. */
 @Tag(Tier.SLOW)
 class DeployInterruptionTest {
+    private static final String SCRIPT = "examples/compose/deploy.sh";
+
     @TempDir
     private Path folder;
 
@@ -89,6 +93,34 @@ class DeployInterruptionTest {
                 .hasSize(4);
     }
 
+    @Test
+    void aComposeWithoutDryRunStillDeploys() throws IOException {
+        Path world = world(0);
+
+        ToolRunner.Run run = deploy(world).env("OLD_COMPOSE", "yes").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).contains("unknown flag: --dry-run");
+        assertThat(containers(world)).isEqualTo(Map.of("c100", "healthy", "c101", "healthy"));
+    }
+
+    @Test
+    void withoutAFolderForTheLockItDeploysAsInTheReleaseWithoutALock() throws IOException {
+        Path released = folder.resolve("deploy.sh");
+        Files.writeString(released, Release.V0_4_0.file(SCRIPT));
+        int number = 0;
+        for (Path script : List.of(released, ToolRunner.root().resolve(SCRIPT))) {
+            Path world = world(number++);
+
+            ToolRunner.Run run = deploy(world, script)
+                    .env("TMPDIR", world.resolve("missing").toString())
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(containers(world)).isEqualTo(Map.of("c100", "healthy", "c101", "healthy"));
+        }
+    }
+
     private Path world(int step) throws IOException {
         Path world = Files.createDirectory(folder.resolve("step" + step));
         Path standIn = ToolRunner.root().resolve("tests/src/test/resources/compose/docker");
@@ -102,8 +134,11 @@ class DeployInterruptionTest {
     }
 
     private static ToolRunner deploy(Path world) {
-        String script = ToolRunner.root().resolve("examples/compose/deploy.sh").toString();
-        return ToolRunner.command("sh", "-c", "echo $$ >\"$WORLD/script\"; exec \"$0\" api", script)
+        return deploy(world, ToolRunner.root().resolve(SCRIPT));
+    }
+
+    private static ToolRunner deploy(Path world, Path script) {
+        return ToolRunner.command("sh", "-c", "echo $$ >\"$WORLD/script\"; exec sh \"$0\" api", script.toString())
                 .env("PATH", world + ":/usr/bin:/bin")
                 .env("WORLD", world.toString())
                 .env("TMPDIR", world.toString());
