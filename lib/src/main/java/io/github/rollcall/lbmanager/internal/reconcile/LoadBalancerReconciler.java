@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +45,8 @@ public final class LoadBalancerReconciler {
     private static final Optional<Duration> DONE = Optional.empty();
 
     private static final Optional<Duration> AWAIT_WATCH = Optional.of(Duration.ofSeconds(1));
-    private static final Duration FIRST_SWITCH_POLL = Duration.ofMillis(250);
-    private static final Duration LONGEST_SWITCH_POLL = Duration.ofSeconds(15);
+    private static final Duration FIRST_HEALTH_POLL = Duration.ofMillis(250);
+    private static final Duration LONGEST_HEALTH_POLL = Duration.ofSeconds(15);
 
     private final KeyIndex keys;
     private final Planner planner;
@@ -202,6 +203,65 @@ public final class LoadBalancerReconciler {
         }
 
         @Override
+        public Optional<Duration> makeRoom(Set<Member> old) {
+            long now = nanoTime.getAsLong();
+            RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
+            Optional<Duration> nextPoll = Optional.of(healthPollAfter(
+                    Duration.ofNanos(now - before.roomWaitSince().orElse(now))));
+            Optional<Set<Member>> health = readInService();
+            if (health.isEmpty() && wait == RoomRule.Wait.RUNNING) {
+                // The health could be read when the wait began, so this failure is probably throttling.
+                return nextPoll;
+            }
+            Set<Member> inService = health.orElse(Set.of());
+            Set<Member> leaving = RoomRule.leaving(old, actual.members(), inService, wait);
+            if (leaving.isEmpty()) {
+                if (wait == RoomRule.Wait.NOT_BEGUN) {
+                    state.roomWaitBegan(now);
+                }
+                return nextPoll;
+            }
+            Optional<Duration> next = deregisterOnly(leaving);
+            if (next.equals(CONTINUE)) {
+                if (wait == RoomRule.Wait.TIMED_OUT) {
+                    state.log()
+                            .warn(
+                                    "old members left before a new member was seen in service",
+                                    "after",
+                                    RoomRule.LONGEST_WAIT);
+                }
+                if (Collections.disjoint(Sets.difference(old, leaving), inService)) {
+                    state.roomWaitEnded();
+                } else {
+                    state.roomWaitBegan(now);
+                }
+            }
+            return next;
+        }
+
+        @Override
+        public Optional<Duration> freeOnePlace(Set<Member> old) {
+            return deregisterOnly(RoomRule.unhealthyFirst(old, readInService().orElse(Set.of()), 1));
+        }
+
+        /** Returns nothing if the health cannot be read. A role needs no permission for that to replace members. */
+        private Optional<Set<Member>> readInService() {
+            try {
+                return Optional.of(balancer().health().stream()
+                        .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
+                        .map(MemberHealth::member)
+                        .collect(Collectors.toSet()));
+            } catch (RollcallException e) {
+                state.log().info("cannot read the health of the members: " + e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        private Optional<Duration> deregisterOnly(Set<Member> members) {
+            return deregister(new ChangePlan(Set.of(), members, Set.of(), null));
+        }
+
+        @Override
         public Optional<Duration> switchOver(Member successor, ChangePlan plan) {
             SwitchOver pending = before.switchOver()
                     .filter(earlier -> earlier.member().equals(successor))
@@ -223,7 +283,7 @@ public final class LoadBalancerReconciler {
             state.switchOverPending(pending);
             Duration waited = Duration.ofNanos(nanoTime.getAsLong() - pending.since());
             Duration timeout = planner.rules().switchTimeout();
-            Duration delay = Collections.min(List.of(LONGEST_SWITCH_POLL, FIRST_SWITCH_POLL.plus(waited.dividedBy(2))));
+            Duration delay = healthPollAfter(waited);
             if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
                 state.switchOverTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
@@ -381,6 +441,10 @@ public final class LoadBalancerReconciler {
         private DnsApi dns() {
             return (DnsApi) apis.apply(id);
         }
+    }
+
+    private static Duration healthPollAfter(Duration waited) {
+        return Collections.min(List.of(LONGEST_HEALTH_POLL, FIRST_HEALTH_POLL.plus(waited.dividedBy(2))));
     }
 
     /** A member counts as in service if no member gets traffic, as in a target group without a listener. */

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -47,6 +48,7 @@ public final class LoadBalancerState {
     private ChangePlan plan = LoadBalancerSnapshot.NO_PLAN;
     private Refusals refusals = Refusals.NONE;
     private Optional<SwitchOver> switchOver = Optional.empty();
+    private OptionalLong roomWaitSince = OptionalLong.empty();
     private Instant lastSuccess = Instant.EPOCH;
     private Optional<Instant> retryAt = Optional.empty();
     private long changes;
@@ -81,6 +83,7 @@ public final class LoadBalancerState {
                 plan,
                 refusals,
                 switchOver,
+                roomWaitSince,
                 Optional.ofNullable(outage.current()),
                 lastSuccess,
                 retryAt,
@@ -156,6 +159,7 @@ public final class LoadBalancerState {
         ownership = record.map(Ownership::of).orElse(Ownership.NONE);
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
+        roomWaitSince = OptionalLong.empty();
         assume(new Observation.Unread());
         if (record.isPresent()) {
             lag = lag.afterPossibleChange(clock.instant());
@@ -231,6 +235,21 @@ public final class LoadBalancerState {
         refusals = refusals.afterDeparture(now);
     }
 
+    /** The remaining old members of a full load balancer wait for a new one from now on. */
+    synchronized void roomWaitBegan(long now) {
+        if (roomWaitSince.isEmpty()) {
+            log.info(
+                    "the load balancer is full; healthy old members stay until a new member is in service",
+                    "limit",
+                    RoomRule.LONGEST_WAIT);
+        }
+        roomWaitSince = OptionalLong.of(now);
+    }
+
+    synchronized void roomWaitEnded() {
+        roomWaitSince = OptionalLong.empty();
+    }
+
     synchronized void planned(ChangePlan next) {
         if (next.holdReason() != null && !next.holdReason().equals(plan.holdReason())) {
             log.warn("held back: " + next.holdReason(), "members", MemberNames.of(next.heldBack()));
@@ -255,6 +274,7 @@ public final class LoadBalancerState {
     /** No more changes are possible for now. Refused and held-back members may remain. */
     public synchronized void settled(DesiredMembers desired) {
         switchOver = Optional.empty();
+        roomWaitSince = OptionalLong.empty();
         outage.recovered();
         retryAt = Optional.empty();
         if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {

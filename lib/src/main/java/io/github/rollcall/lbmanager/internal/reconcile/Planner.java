@@ -8,7 +8,6 @@ import io.github.rollcall.lbmanager.MembershipKey;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.loadbalancer.Member;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -98,7 +97,8 @@ public final class Planner {
                 plan(input, Sets.difference(wanted, overflow), input.hold()).deregister();
         if (waitsForSuccessor(input)) {
             boolean isIpv6 = RecordSetUpdate.isIpv6(missing.iterator().next());
-            remove = oneOf(Sets.filter(remove, member -> RecordSetUpdate.isIpv6(member) == isIpv6));
+            remove = RoomRule.unhealthyFirst(
+                    Sets.filter(remove, member -> RecordSetUpdate.isIpv6(member) == isIpv6), Set.of(), 1);
         }
         return RecordSetUpdate.fitting(missing, actual, remove);
     }
@@ -114,15 +114,14 @@ public final class Planner {
             return new Step.Settle(plan);
         }
         if (!waitsForSuccessor(input)) {
-            boolean wouldBeEmpty = plan.deregister().containsAll(input.actual().members());
-            // Half of the old members keep serving while their places go to new ones.
-            return refusals.lackRoom() && wouldBeEmpty
-                    ? new Step.Deregister(new ChangePlan(Set.of(), halfOf(plan.deregister()), Set.of(), null))
+            boolean isMakingRoom = input.state().roomWaitSince().isPresent() && !wanted.isEmpty();
+            return refusals.lackRoom() || isMakingRoom
+                    ? new Step.MakeRoom(plan.deregister())
                     : new Step.Deregister(plan);
         }
         // The successor needs only one free place. The other members, at least one, serve until it is in service.
         return refusals.lackRoom() && plan.deregister().size() > 1
-                ? new Step.Deregister(new ChangePlan(Set.of(), oneOf(plan.deregister()), Set.of(), null))
+                ? new Step.FreeOnePlace(plan.deregister())
                 : new Step.Switch(wanted.iterator().next(), plan);
     }
 
@@ -133,19 +132,5 @@ public final class Planner {
     @SuppressWarnings("deprecation") // The released DesiredMembers has this type in its signature.
     private boolean waitsForSuccessor(Input input) {
         return input.desired().memberClass() == MembershipKey.MemberClass.SINGLE && rules.switchTimeout() != null;
-    }
-
-    private static Set<Member> halfOf(Set<Member> members) {
-        return Set.copyOf(members.stream()
-                .sorted(Comparator.comparing(Member::toString))
-                .limit(Math.max(1, members.size() / 2))
-                .toList());
-    }
-
-    private static Set<Member> oneOf(Set<Member> members) {
-        return members.stream()
-                .min(Comparator.comparing(Member::toString))
-                .map(Set::of)
-                .orElse(Set.of());
     }
 }

@@ -25,6 +25,10 @@ public sealed interface Step {
 
         R deregister(ChangePlan plan);
 
+        R makeRoom(Set<Member> old);
+
+        R freeOnePlace(Set<Member> old);
+
         R switchOver(Member successor, ChangePlan plan);
 
         R settle(ChangePlan plan);
@@ -75,6 +79,22 @@ public sealed interface Step {
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.deregister(plan);
+        }
+    }
+
+    /** Deregisters those old members of a full load balancer that {@link RoomRule} chooses by their health. */
+    record MakeRoom(Set<Member> old) implements Step {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.makeRoom(old);
+        }
+    }
+
+    /** Deregisters one old member of a full load balancer, and prefers an unhealthy one. */
+    record FreeOnePlace(Set<Member> old) implements Step {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.freeOnePlace(old);
         }
     }
 

@@ -1,0 +1,66 @@
+package io.github.rollcall.lbmanager.internal.reconcile;
+
+import com.google.common.collect.Sets;
+import io.github.rollcall.loadbalancer.Member;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides which old members leave a full load balancer to make room for new ones. Pure. */
+@NullMarked
+final class RoomRule {
+    /** After a removal, the last healthy old members stay at most this long. */
+    static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+
+    /** The state of the wait for a new member to be in service. */
+    enum Wait {
+        NOT_BEGUN,
+        RUNNING,
+        TIMED_OUT;
+
+        /** Both times are values of {@link System#nanoTime()}. */
+        static Wait of(OptionalLong since, long now) {
+            if (since.isEmpty()) {
+                return NOT_BEGUN;
+            }
+            return now - since.getAsLong() < LONGEST_WAIT.toNanos() ? RUNNING : TIMED_OUT;
+        }
+    }
+
+    private RoomRule() {}
+
+    /**
+     * Returns the members that leave now. The result is empty if all of them have to wait.
+     *
+     * @param old the registered members that the plan removes
+     * @param registered all registered members
+     * @param inService the members that are known to be in service
+     */
+    static Set<Member> leaving(Set<Member> old, Set<Member> registered, Set<Member> inService, Wait wait) {
+        Set<Member> staying = Sets.difference(registered, old);
+        Set<Member> unhealthy = Set.copyOf(Sets.difference(old, inService));
+        int half = Math.max(1, old.size() / 2);
+        if (!Collections.disjoint(staying, inService)) {
+            return old;
+        }
+        if (wait == Wait.TIMED_OUT || unhealthy.equals(old)) {
+            // A load balancer without a healthy member can still send requests to the unhealthy ones.
+            return staying.isEmpty() ? unhealthyFirst(old, inService, half) : old;
+        }
+        return staying.isEmpty() && wait == Wait.NOT_BEGUN
+                ? unhealthyFirst(old, inService, Math.max(half, unhealthy.size()))
+                : unhealthy;
+    }
+
+    /** Chooses this many members. Members with the same health are chosen by name. */
+    static Set<Member> unhealthyFirst(Set<Member> members, Set<Member> inService, int count) {
+        return Set.copyOf(members.stream()
+                .sorted(Comparator.<Member, Boolean>comparing(inService::contains)
+                        .thenComparing(Member::toString))
+                .limit(count)
+                .toList());
+    }
+}
