@@ -268,6 +268,19 @@ class ManagerCheckTest {
     }
 
     @Test
+    void announceCountsTheKeysOfADomainNameInEveryRegion() {
+        String name = "route53/eu-west-1/Z1/www.example.com/multiple/";
+        put(name + "10.0.0.1");
+        assertThat(lbmanager("--once").run().exit()).isZero();
+
+        CheckReport.Row row =
+                CheckReport.of(check("announce", name + "10.0.0.2").run()).row(WWW + " other members");
+
+        assertThat(row.result()).as("%s", row).isEqualTo("ok");
+        assertThat(row.detail()).isEqualTo("this key causes no deregistration");
+    }
+
+    @Test
     void announceFindsAMistypedNameOnlyWithAccessToAws() {
         InProcess mistyped = check("announce", "alb/us-east-1/aip/multiple");
         assertThat(mistyped.run().exit()).isEqualTo(78);

@@ -34,8 +34,8 @@ final class KeyEffectCheck {
     static Finding of(EtcdConnection etcd, String path, String key, LoadBalancerApi api, LoadBalancerId id) {
         Map<String, Long> revisions = new HashMap<>();
         try {
-            // Keys can spell a zone and a domain name in several ways.
-            String prefix = id.kind() == LoadBalancerId.Kind.ROUTE53 ? "route53/" + id.region() : id.toString();
+            // Keys can spell the region, the zone and the domain name in several ways.
+            String prefix = id.kind() == LoadBalancerId.Kind.ROUTE53 ? "route53" : id.toString();
             etcd.all(path + "/" + prefix + "/").forEach(entry -> revisions.put(entry.key(), entry.modRevision()));
         } catch (RollcallException e) {
             return unknown("cannot read the other keys: " + e.problem());
