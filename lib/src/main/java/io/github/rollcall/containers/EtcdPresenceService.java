@@ -265,7 +265,8 @@ public final class EtcdPresenceService implements Monitored {
                 throw e;
             }
             LOG.warn("the etcd user has no access to " + AnnouncementJournal.ROOT
-                    + ", so after a crash the keys of stopped containers stay until their leases expire");
+                    + ", so after a crash the keys of stopped containers stay until their leases expire;"
+                    + " grant the access and restart etcd-presence");
             return Optional.empty();
         }
     }

@@ -69,6 +69,9 @@ public final class LeasedKeys {
         }
     }
 
+    /** etcd replicates and logs every denied write, and a permission may be missing on purpose. */
+    private static final Duration DENIED_RETRY = Duration.ofMinutes(5);
+
     private final EtcdConnection etcd;
     private final Log log;
     private final Duration ttl;
@@ -93,6 +96,8 @@ public final class LeasedKeys {
     private Map<String, String> written = Map.of();
 
     private volatile Set<String> denied = Set.of();
+    /** When the denied keys were last tried, as {@link System#nanoTime()}. */
+    private long deniedAt;
 
     private volatile Lease lease;
     /** Whether anything may hang on the lease. */
@@ -173,7 +178,7 @@ public final class LeasedKeys {
         return isInSync() ? null : why;
     }
 
-    /** Returns the optional keys that the etcd user may not write. They are tried again whenever all keys are written. */
+    /** Returns the optional keys that the etcd user may not write. They are tried again every 5 minutes, and with every change. */
     public Set<String> denied() {
         return denied;
     }
@@ -276,6 +281,11 @@ public final class LeasedKeys {
         }
         // Not before the desired keys hang on the new lease: no reader is to see them absent.
         revokeFormer();
+        if (!denied.isEmpty() && etcd.timeline.nanoTime() - deniedAt >= DENIED_RETRY.toNanos()) {
+            Set<String> before = denied;
+            denied = writeWhatIsAllowed(List.copyOf(before), all);
+            isTold = isTold && denied.equals(before);
+        }
     }
 
     private boolean mustReportDeletions() {
@@ -367,6 +377,7 @@ public final class LeasedKeys {
     /** Writes the required keys together and each optional key on its own. Returns the optional keys that etcd denied. */
     private Set<String> writeWhatIsAllowed(List<String> keys, Map<String, String> values) {
         write(keys.stream().filter(key -> !owner.isOptional(key)).toList(), values);
+        deniedAt = etcd.timeline.nanoTime();
         Set<String> refused = new TreeSet<>();
         for (String key : keys.stream().filter(owner::isOptional).toList()) {
             try {

@@ -227,6 +227,27 @@ class LeasedKeysRulesTest extends SimulatedEtcd {
     }
 
     @Test
+    void aDeniedOptionalKeyIsWrittenAloneAfterAGrant() {
+        Map<String, String> all = Map.of("/a", "1", "/optional", "");
+        server.refuseKey("/optional", DENIED);
+        desire(all);
+        long lease = keys.id();
+        int writes = count("Txn");
+        pass(400);
+        assertThat(count("Txn")).as("one attempt in 5 minutes").isEqualTo(writes + 1);
+        assertThat(changes).isOne();
+
+        server.recover();
+        pass(300);
+
+        assertSettled(all);
+        assertThat(keys.denied()).isEmpty();
+        assertThat(keys.id()).isEqualTo(lease);
+        assertThat(changes).isEqualTo(2);
+        assertThat(deletions).isEmpty();
+    }
+
+    @Test
     void aDeniedRequiredKeyIsAFailureThatReusesItsLease() {
         server.refuseKey("/a", DENIED);
         desire(Map.of("/a", "1", "/optional", ""));
