@@ -39,6 +39,7 @@ class DnsReconcilerTest {
     private final LoadBalancerState state = new LoadBalancerState(NAME, () -> Instant.EPOCH.plus(elapsed));
     private ChangeRules.Policy policy = ChangeRules.Policy.SYNC;
     private int minMembers;
+    private String hold;
     private Duration switchTimeout;
     private Optional<Duration> requiredTtl = Optional.empty();
 
@@ -117,7 +118,7 @@ class DnsReconcilerTest {
     private Optional<Duration> reconcile() {
         Planner planner = new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), requiredTtl);
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
-                keys, planner, () -> null, store, id -> zone, new ChangeHistory(), () -> elapsed.toNanos());
+                keys, planner, () -> hold, store, id -> zone, new ChangeHistory(), () -> elapsed.toNanos());
         for (int i = 0; i < 20; i++) {
             Optional<Duration> delay = reconciler.reconcile(state);
             if (!delay.equals(Optional.of(Duration.ZERO))) {
@@ -177,6 +178,18 @@ class DnsReconcilerTest {
         assertThat(reconcile()).isEmpty();
 
         assertThat(zone.changes).containsExactly("+300 -300");
+    }
+
+    @Test
+    void aFullRecordSetLosesNoAddressWhileRemovalsAreSuspended() {
+        hold = "etcd was restored";
+        listed(ipv4(0, Capacity.RECORD_SET - 1));
+        put("multiple", ipv4(300, Capacity.RECORD_SET));
+
+        reconcile();
+
+        assertThat(zone.changes).containsExactly("+1 -0");
+        assertThat(state.snapshot().plan().holdReason()).isEqualTo(hold);
     }
 
     @Test
