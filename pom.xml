@@ -35,7 +35,7 @@
     <!-- What the tools name as theirs: ./jbang and a release give it. -->
     <rollcall.commit>unknown</rollcall.commit>
     <awssdk.version>2.57.8</awssdk.version>
-    <!-- The newest on Maven Central of the classic service, whose API is complete since 2012; its core is the one above. -->
+    <!-- The classic load balancer module did not resolve at the version above. This version is tested with that SDK core. -->
     <awssdk.classic.version>2.41.18</awssdk.classic.version>
     <prometheus.version>1.8.0</prometheus.version>
     <docker-java.version>3.7.1</docker-java.version>
