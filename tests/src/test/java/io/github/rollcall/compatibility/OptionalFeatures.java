@@ -57,12 +57,27 @@ final class OptionalFeatures implements AutoCloseable {
 
     /** Runs clustercron with its store in the bucket. */
     ToolRun inS3(String... args) {
+        return withS3Store().args(args).run();
+    }
+
+    /** Returns clustercron with its store in the bucket. */
+    ToolCommand withS3Store() {
         return fleet.tool("clustercron")
                 .env("ETCDCTL_ENDPOINTS", null)
                 .env("AWS_ENDPOINT_URL_S3", Moto.shared().url().toString())
-                .env("CLUSTERCRON_STORE", "s3://" + bucket + "/cron")
-                .args(args)
-                .run();
+                .env("CLUSTERCRON_STORE", "s3://" + bucket + "/cron");
+    }
+
+    /** Starts a run of the job {@code import} that continues, lets a second run time out, and returns the history as JSON. */
+    String startOverlappingRuns(ToolCommand clustercron) {
+        ToolCommand job = clustercron.args("--instance-id=" + fleet.instance, "--job=import", "--expect-every=438000h");
+        ToolCommand history = clustercron.args("history", "--json", "import");
+        ToolRun first = job.args("elb", "web", "sleep", "1200").start();
+        cleanUp.push(first::close);
+        await().until(() -> history.run().out().contains("\"running\""));
+        ToolRun second = job.args("--timeout=1s", "elb", "web", "sleep", "1200").run();
+        assertThat(second.exit()).as("%s", second).isGreaterThan(1);
+        return succeeded(history.run());
     }
 
     /** Runs a job with its store in the bucket. The slot is 50 years long, so it is still the current one when a test reads it. */

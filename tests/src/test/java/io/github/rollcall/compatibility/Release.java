@@ -37,6 +37,16 @@ public enum Release {
         return compareTo(V0_4_0) >= 0;
     }
 
+    /** Returns true if this release records the heartbeats of runs, and the runs that are unfinished or timed out. */
+    boolean hasHeartbeats() {
+        return compareTo(V0_5_0) >= 0;
+    }
+
+    /** Returns true if this release's scripts record the members that they take out. */
+    boolean hasScriptRecords() {
+        return compareTo(V0_5_0) >= 0;
+    }
+
     /** Returns the name of the container in this release's recording. */
     String container() {
         return "sample-" + version.replace('.', '-');

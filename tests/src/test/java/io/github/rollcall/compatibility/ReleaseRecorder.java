@@ -13,6 +13,7 @@ import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.harness.aws.StrictAws;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.net.URL;
@@ -83,7 +84,45 @@ class ReleaseRecorder {
                 recordStandby(features, release.recorded());
             }
         }
+        if (release.hasHeartbeats()) {
+            try (Fleet fleet = new Fleet(tools::get, folder.resolve("heartbeats"));
+                    OptionalFeatures features = new OptionalFeatures(fleet)) {
+                recordHeartbeats(features, release.recorded());
+            }
+        }
+        if (release.hasScriptRecords()) {
+            recordMembersThatAreOut(release, Files.createDirectory(folder.resolve("script")));
+        }
         Files.write(release.recorded().resolve("interfaces.txt"), interfaces.lines());
+    }
+
+    private static void recordHeartbeats(OptionalFeatures features, Path to) throws IOException {
+        Files.writeString(
+                to.resolve("heartbeat-history.json"),
+                features.startOverlappingRuns(features.fleet.tool("clustercron")));
+        write(to.resolve("heartbeat-keys.json"), features.fleet.etcd.all("/clustercron/"));
+        Files.writeString(
+                to.resolve("heartbeat-store-history.json"), features.startOverlappingRuns(features.withS3Store()));
+        new StoreSample(to.resolve("heartbeat-store")).record(features.s3, features.bucket, "cron/");
+    }
+
+    private static void recordMembersThatAreOut(Release release, Path state) throws IOException {
+        Path script = Files.writeString(state.resolve("patch.jsh"), StoredScriptRecordsTest.SCRIPT);
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
+            StoredScriptRecordsTest.targetGroup(aws).with("10.0.0.1", "10.0.0.2", "10.0.0.3");
+            Run run = release.tool("Shell")
+                    .aws(aws.url())
+                    .env("XDG_STATE_HOME", state.toString())
+                    .args(script.toString())
+                    .start();
+            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isEqualTo(1);
+        }
+        Path to = Files.createDirectories(release.recorded().resolve("members-out"));
+        List<Path> records = StoredScriptRecordsTest.records(state.resolve(StoredScriptRecordsTest.RECORDS));
+        assertThat(records).hasSize(2);
+        for (Path file : records) {
+            Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     private static void recordJobStore(OptionalFeatures features, Path to) throws IOException {

@@ -166,7 +166,7 @@ class StoredFeatureDataTest {
         return JsonParser.parseString(text).getAsJsonObject();
     }
 
-    private static Map<String, String> strings(JsonElement object) {
+    static Map<String, String> strings(JsonElement object) {
         Map<String, String> strings = new TreeMap<>();
         object.getAsJsonObject().asMap().forEach((key, value) -> strings.put(key, value.getAsString()));
         return strings;

@@ -1,0 +1,101 @@
+package io.github.rollcall.compatibility;
+
+import static io.github.rollcall.compatibility.OptionalFeatures.succeeded;
+import static io.github.rollcall.compatibility.StoredFeatureDataTest.assertContains;
+import static io.github.rollcall.compatibility.StoredFeatureDataTest.json;
+import static io.github.rollcall.compatibility.StoredFeatureDataTest.parse;
+import static io.github.rollcall.compatibility.StoredFeatureDataTest.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import io.github.rollcall.etcd.EtcdConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.core.sync.RequestBody;
+
+/** Opens a job that each release recorded while one run was in progress and a later run had timed out. */
+class StoredRunsTest {
+    private Fleet fleet;
+    private OptionalFeatures features;
+
+    static Stream<Release> releases() {
+        return Arrays.stream(Release.values()).filter(Release::hasHeartbeats);
+    }
+
+    @BeforeEach
+    void startServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(Fleet::currentTool, home);
+        features = new OptionalFeatures(fleet);
+    }
+
+    @AfterEach
+    void stopServers() {
+        features.close();
+        fleet.close();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aRunInEtcdIsRunningUntilItsKeyExpires(Release release) throws IOException {
+        Map<String, String> keys = strings(json(release, "heartbeat-keys.json"));
+        keys.forEach(fleet.etcd::put);
+        assertContains(runsInEtcd(), json(release, "heartbeat-history.json").get("runs"));
+
+        try (EtcdConnection etcd = fleet.etcd.connect()) {
+            keys.keySet().stream()
+                    .filter(key -> key.contains("/running/"))
+                    .forEach(key -> etcd.transaction().delete(key).commit());
+        }
+
+        assertLostAndFailed(runsInEtcd());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aRunInS3IsRunningUntilItsHeartbeatExpires(Release release) throws IOException {
+        StoreSample sample = new StoreSample(release.recorded().resolve("heartbeat-store"));
+
+        upload(sample, Instant.now().plus(Duration.ofHours(1)));
+        assertContains(runsInS3(), json(release, "heartbeat-store-history.json").get("runs"));
+
+        upload(sample, Instant.now().minus(Duration.ofHours(1)));
+        assertLostAndFailed(runsInS3());
+    }
+
+    /** Uploads the sample with another time at which its heartbeats expire. */
+    private void upload(StoreSample sample, Instant lostAt) throws IOException {
+        for (StoreSample.Entry entry : sample.entries()) {
+            String text = Files.readString(sample.folder().resolve(entry.file()))
+                    .replaceAll("(\"lostAt\":\")[^\"]+", "$1" + lostAt);
+            features.s3.putObject(
+                    request -> request.bucket(features.bucket).key(entry.key()).metadata(entry.metadata()),
+                    RequestBody.fromString(text));
+        }
+    }
+
+    private JsonElement runsInEtcd() {
+        return parse(succeeded(features.clustercron("history", "--json", "import")))
+                .get("runs");
+    }
+
+    private JsonElement runsInS3() {
+        return parse(succeeded(features.inS3("history", "--json", "import"))).get("runs");
+    }
+
+    private static void assertLostAndFailed(JsonElement runs) {
+        assertThat(runs.getAsJsonArray())
+                .extracting(run -> run.getAsJsonObject().get("state").getAsString())
+                .containsExactlyInAnyOrder("lost", "failed");
+    }
+}
