@@ -1,5 +1,7 @@
 package io.github.rollcall.install;
 
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import io.github.rollcall.tool.CallerEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 final class Launcher {
     private static final String ENVIRONMENT_CLASS =
             CallerEnvironment.class.getName().replace('.', '/') + ".class";
+
+    /** The launcher passes these options through {@code fit_heap}, so that the user's heap sizes take precedence. */
+    private static final Predicate<String> HEAP_SIZE = Pattern.compile("-Xm[snx]\\w+").asMatchPredicate();
 
     private Launcher() {}
 
@@ -44,6 +49,7 @@ final class Launcher {
                 .collect(Collectors.joining(":"));
         // The JVM's own log would go to stdout, for example if the class archive no longer fits.
         String options = Stream.concat(Stream.of("-Xlog:disable", "-Drollcall.exact=true"), command.options().stream())
+                .filter(HEAP_SIZE.negate())
                 .map(option -> below(lib, option))
                 .collect(Collectors.joining(" "));
         Map<String, String> values = Map.of(
@@ -61,6 +67,8 @@ final class Launcher {
                 jars,
                 "@OPTIONS@",
                 options,
+                "@HEAP@",
+                command.options().stream().filter(HEAP_SIZE).collect(Collectors.joining(" ")),
                 "@MAIN@",
                 quoted(command.mainClass()));
         Folders.write(file, Templates.fill("launcher.sh", values));

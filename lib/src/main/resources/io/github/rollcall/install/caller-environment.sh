@@ -35,4 +35,37 @@ read_own_options() {
       rollcall_options="-XX:-UseSerialGC $rollcall_options"
       ;;
   esac
+  # Java rejects a minimum above lbmanager's maximum of 30.
+  case $rollcall_options in
+    *-XX:MinHeapFreeRatio=[3-9][0-9]*) rollcall_options="-XX:MaxHeapFreeRatio=100 $rollcall_options" ;;
+  esac
+}
+
+# Sets rollcall_heap to the arguments, which are the tool's -Xms, -Xmn and -Xmx. Fixed sizes can conflict with a size in
+# rollcall_options. If the user sets a size, they are therefore replaced with hints, which Java ignores in a conflict.
+fit_heap() {
+  rollcall_heap=$*
+  rollcall_words=$rollcall_options
+  for rollcall_word in $rollcall_options; do
+    case $rollcall_word in @?*)
+      [ -f "${rollcall_word#@}" ] && [ -r "${rollcall_word#@}" ] || continue
+      while read -r rollcall_line || [ -n "$rollcall_line" ]; do
+        rollcall_words="$rollcall_words ${rollcall_line%%#*}"
+      done <"${rollcall_word#@}"
+      ;;
+    esac
+  done
+  case $rollcall_words in
+    # These options would not override a limit of the tool.
+    *-Xmn* | *NewSize=* | *MaxRAM* | *RAMPercentage=*) rollcall_limit= ;;
+    *-Xm[sx]* | *HeapSize=* | *-XX:NewRatio=*) rollcall_limit=1 ;;
+    *) return 0 ;;
+  esac
+  rollcall_heap=
+  for rollcall_word in "$@"; do
+    case $rollcall_word in
+      -Xms*) rollcall_heap="$rollcall_heap -XX:InitialRAMPercentage=0" ;;
+      -Xmx*) rollcall_heap="$rollcall_heap${rollcall_limit:+ -XX:ErgoHeapSizeLimit=${rollcall_word#-Xmx}}" ;;
+    esac
+  done
 }

@@ -32,9 +32,11 @@ fi
 
 rollcall_options=
 read_own_options
+rollcall_heap=
+fit_heap @HEAP@
 start_java() {
   # shellcheck disable=SC2086 # The user's options are split at white space.
-  exec "$java" @OPTIONS@ $rollcall_options -cp "$jars" "$@"
+  exec "$java" @OPTIONS@ $rollcall_heap $rollcall_options -cp "$jars" "$@"
 }
 if [ -n "$rollcall_options" ] && ! problem=$(start_java -version 2>&1 </dev/null); then
   fail "Java does not start with ROLLCALL_JAVA_OPTIONS: $problem" 78

@@ -120,6 +120,21 @@ class CommandEnvironmentTest {
 
     @ParameterizedTest
     @EnumSource
+    void aSmallInitialHeapLeavesStdoutToTheJob(Way way) {
+        Run run = way.clustercron()
+                .aws(moto.url())
+                .env("ROLLCALL_JAVA_OPTIONS", "-Xms8m")
+                .args(asMaster)
+                .args("echo", "job")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out()).isEqualTo("job\n");
+        assertThat(run.err()).doesNotContain("warning");
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void optionsThatOnlyLookLikeACollectorKeepTheDefault(Way way) {
         Run run = way.clustercron()
                 .env("ROLLCALL_JAVA_OPTIONS", "-XX:+UseContainerSupport -XX:MaxGCPauseMillis=50")
@@ -133,7 +148,7 @@ class CommandEnvironmentTest {
     @EnumSource
     void anOptionThatJavaRejectsIsNotReportedAsNotMaster(Way way) {
         Run run = way.clustercron()
-                .env("ROLLCALL_JAVA_OPTIONS", "-Xms128m")
+                .env("ROLLCALL_JAVA_OPTIONS", "-Xms128m -Xmx64m")
                 .args("--version")
                 .run();
 

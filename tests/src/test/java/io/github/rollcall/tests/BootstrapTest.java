@@ -129,13 +129,27 @@ class BootstrapTest {
     @Test
     void anInstalledJbangGetsTheToolsOwnJavaOptions() throws IOException {
         Run run = beforeAnInstalledJbang(ToolRunner.root())
-                .env("ROLLCALL_JAVA_OPTIONS", "-Xmx200m -Da=b")
+                .env("ROLLCALL_JAVA_OPTIONS", "-Xss2m -Da=b")
                 .args("--quiet", "elb-presence", "--elb", "web")
                 .run();
 
         assertThat(run.out())
                 .as("%s", run)
-                .startsWith("installed --quiet --runtime-option=-Xmx200m --runtime-option=-Da=b elb-presence@");
+                .startsWith("installed --quiet --runtime-option=-Xss2m --runtime-option=-Da=b elb-presence@");
+    }
+
+    @Test
+    void anInstalledJbangDoesNotGetHeapSizesThatConflictWithTheUsers() throws IOException {
+        Run run = beforeAnInstalledJbang(ToolRunner.root())
+                .env("ROLLCALL_JAVA_OPTIONS", "-Xms8m")
+                .args("clustercron")
+                .run();
+
+        assertThat(run.out()).as("%s", run).contains("=-XX:ErgoHeapSizeLimit=64m --runtime-option=-Xms8m /");
+        assertThat(Path.of(run.out().strip().replaceFirst(".*-Xms8m ", "")))
+                .content()
+                .contains("class ClusterCron", "-XX:+UseSerialGC")
+                .doesNotContain("-Xm");
     }
 
     private String givenToJbang(String how) throws IOException {
