@@ -1,5 +1,6 @@
 package io.github.rollcall.aws;
 
+import java.util.Set;
 import io.github.rollcall.aws.internal.ClientDetails;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
@@ -80,6 +81,7 @@ public final class AwsClients extends ClientDetails {
     private final CredentialCache credentials;
     private final ConcurrentMap<String, LongAdder> calls = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Object> made = new ConcurrentHashMap<>();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
     private volatile @Nullable AwsConfiguration configuration;
 
     /**
@@ -208,8 +210,7 @@ public final class AwsClients extends ClientDetails {
     }
 
     private ClientFactory factory() {
-        configuration().check();
-        environment.proxies().proxy(AwsConfiguration.usesPlainHttp(environment) ? "http" : "https");
+        configuration().overrideSdkVariables();
         // Selecting the source reports an incomplete profile before any call is made.
         selectedSource();
         return new ClientFactory(settings, configuration(), environment.proxies());
@@ -277,6 +278,11 @@ public final class AwsClients extends ClientDetails {
         if (known == null) {
             known = new AwsConfiguration(environment, boto);
             configuration = known;
+            for (String warning : known.warnings()) {
+                if (logged.add(warning)) {
+                    Log.of("aws").warn(warning);
+                }
+            }
         }
         return known;
     }
@@ -297,6 +303,12 @@ public final class AwsClients extends ClientDetails {
     @Override
     protected String credentialsOrigin() {
         return credentials.origin();
+    }
+
+    /** @hidden */
+    @Override
+    protected List<String> configurationWarnings() {
+        return AwsErrors.configuring(() -> configuration().warnings());
     }
 
     /** @hidden */

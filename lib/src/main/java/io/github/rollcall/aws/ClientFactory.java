@@ -1,5 +1,8 @@
 package io.github.rollcall.aws;
 
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.AwsFiles;
@@ -84,6 +87,7 @@ final class ClientFactory {
             AwsCredentialsProvider credentials,
             List<ExecutionInterceptor> interceptors) {
         return AwsErrors.configuring(() -> SdkProfileGuard.build(() -> {
+            checkProxy(service(builder), region, endpoint);
             endpoint.ifPresent(builder::endpointOverride);
             if (configuration.usesFips()) {
                 builder.fipsEnabled(true);
@@ -98,10 +102,34 @@ final class ClientFactory {
                         .defaultProfileName("default")
                         .retryStrategy(retryStrategy())
                         .addExecutionInterceptor(new AnswerCheck());
+                if (endpoint.isPresent() && endpoint.get().getRawPath().length() > 1) {
+                    c.addExecutionInterceptor(new EndpointPath(endpoint.get().getRawPath()));
+                }
                 interceptors.forEach(c::addExecutionInterceptor);
             });
             return connected(builder, settings.attemptTimeout(), proxies);
         }));
+    }
+
+    /** Reports an unsupported proxy before the first call, if this client would use it. */
+    private void checkProxy(String service, String region, Optional<URI> endpoint) {
+        String scheme = endpoint.isPresent() ? endpoint.get().getScheme() : "https";
+        if (proxies.isSet(scheme)
+                && !proxies.isExempt(
+                        endpoint.orElseGet(() -> URI.create("https://" + StandardEndpoints.host(service, region))))) {
+            var unused = proxies.proxy(scheme);
+        }
+    }
+
+    /** Restores the path of a custom endpoint, which the SDK drops for services that use the query protocol. */
+    private record EndpointPath(String path) implements ExecutionInterceptor {
+        @Override
+        public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+            SdkHttpRequest request = context.httpRequest();
+            return request.encodedPath().length() > 1
+                    ? request
+                    : request.toBuilder().encodedPath(path).build();
+        }
     }
 
     /** Builds and discards a client, to load the classes that the first real client needs. */

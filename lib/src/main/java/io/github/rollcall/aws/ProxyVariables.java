@@ -48,6 +48,9 @@ public final class ProxyVariables {
      * @throws RollcallException with {@link ExitCode#CONFIG} if the proxy variable is not a URL
      */
     public HttpURLConnection open(URI url) throws IOException {
+        if (isSet(url.getScheme()) && isExempt(url)) {
+            return (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
+        }
         URL proxy = proxy(url.getScheme());
         if (proxy == null) {
             return (HttpURLConnection) url.toURL().openConnection();
@@ -55,12 +58,17 @@ public final class ProxyVariables {
         int port = proxy.getPort() > 0 ? proxy.getPort() : 80;
         Proxy http = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port));
         HttpURLConnection connection =
-                (HttpURLConnection) url.toURL().openConnection(isExempt(url) ? Proxy.NO_PROXY : http);
+                (HttpURLConnection) url.toURL().openConnection(http);
         if (proxy.getUserInfo() != null) {
             login.isSent.remove();
             connection.setAuthenticator(login);
         }
         return connection;
+    }
+
+    /** Returns true if the variable of this scheme is set. */
+    boolean isSet(String scheme) {
+        return !variable(scheme + "_proxy").isEmpty();
     }
 
     /** The user and password in the proxy's URL. */

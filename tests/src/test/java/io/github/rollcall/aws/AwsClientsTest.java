@@ -198,7 +198,7 @@ class AwsClientsTest {
             delimiter = '|',
             value = {
                 "AWS_ENDPOINT_URL=nonsense|AWS_ENDPOINT_URL is 'nonsense': expected an http or https URL",
-                "AWS_ENDPOINT_URL_ROUTE_53=ftp://a|AWS_ENDPOINT_URL_ROUTE_53 is 'ftp://a': expected an http or https URL",
+                "AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING=ftp://a|AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING is 'ftp://a': expected an http or https URL",
                 "AWS_ENDPOINT_URL=http://local_stack:4566|AWS_ENDPOINT_URL is 'http://local_stack:4566': expected an http or https URL,"
                         + " whose host has no underscore",
                 "AWS_ENDPOINT_URL=htp://me:secret@a|AWS_ENDPOINT_URL is not a URL: expected an http or https URL",
@@ -206,7 +206,8 @@ class AwsClientsTest {
                 "HTTPS_PROXY=https://proxy|HTTPS_PROXY is not a proxy: expected http://HOST:PORT"
             })
     void nonsenseInAVariableIsFoundBeforeAnyCall(String variable, String message) {
-        RollcallException failure = failure(variables(variable));
+        RollcallException failure = failure(
+                () -> clients(Moto.REGION, null, 0, variables(variable)).client(ElasticLoadBalancingClient.builder()));
 
         assertThat(failure.exit()).isEqualTo(78);
         assertThat(failure.getMessage()).startsWith(message);

@@ -45,7 +45,7 @@ abstract class AwsScene {
 
     private static final Pattern SIGNATURE = Pattern.compile("Credential=([^/]+)/\\d+/([^/]+)/");
 
-    record Call(String action, String key, String region, Map<String, String> parameters) {}
+    record Call(String action, String key, String region, Map<String, String> parameters, String path) {}
 
     record Fault(int status, String code) {}
 
@@ -179,10 +179,11 @@ abstract class AwsScene {
                 parameters.getOrDefault("Action", exchange.getRequestURI().getPath());
         String authorization = Objects.toString(exchange.getRequestHeaders().getFirst("Authorization"), "");
         Matcher signature = SIGNATURE.matcher(authorization);
+        String path = exchange.getRequestURI().getRawPath();
         calls.add(
                 signature.find()
-                        ? new Call(action, signature.group(1), signature.group(2), parameters)
-                        : new Call(action, authorization, "", parameters));
+                        ? new Call(action, signature.group(1), signature.group(2), parameters, path)
+                        : new Call(action, authorization, "", parameters, path));
         Fault fault = action.equals(ELB) ? null : faults.poll();
         for (Map.Entry<String, String> key : rejectedKeys.entrySet()) {
             if (authorization.contains(key.getKey() + "/")) {

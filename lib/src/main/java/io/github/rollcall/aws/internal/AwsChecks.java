@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal;
 
+import java.util.List;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.check.internal.Checklist;
@@ -66,17 +67,32 @@ public final class AwsChecks {
                     var unused = details.credentials(name);
                     return caller(list, aws, name);
                 },
-                found -> Finding.ok("obtained from " + details.credentialsOrigin()));
+                found -> credentials(details));
         Fact<Caller> accepted = list.find(IDENTITY, caller, found -> found, Caller::identity);
         list.add("clock", caller, Caller::clock);
         return Fact.of(aws).after(accepted);
+    }
+
+    private static Finding credentials(ClientDetails details) {
+        String detail = "obtained from " + details.credentialsOrigin();
+        List<String> warnings = details.configurationWarnings();
+        return warnings.isEmpty()
+                ? Finding.ok(detail)
+                : Finding.warning(detail + ", which may not be intended", String.join("; ", warnings));
     }
 
     private record Caller(Finding identity, Finding clock) {}
 
     /** {@code GetCallerIdentity} needs no permission. */
     private static Caller caller(Checklist list, AwsClients aws, String region) {
-        StsClient sts = aws.client(StsClient.builder(), region);
+        StsClient sts;
+        try {
+            sts = aws.client(StsClient.builder(), region);
+        } catch (RollcallException e) {
+            // The credentials were obtained, so the run does not use this setting of STS.
+            Finding unknown = Finding.failed(e).orNotChecked();
+            return new Caller(unknown, unknown);
+        }
         Instant sent = Instant.now();
         try {
             GetCallerIdentityResponse response = list.attempt(() -> AwsErrors.translate(sts::getCallerIdentity));

@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal;
 
+import java.util.List;
 import io.github.rollcall.aws.ProxyVariables;
 import java.net.URI;
 import java.time.Duration;
@@ -22,6 +23,9 @@ public abstract class ClientDetails {
 
     /** Describes the source of the credentials that were obtained last. */
     protected abstract String credentialsOrigin();
+
+    /** Returns a message for each setting that may lead to another identity than the user intends. */
+    protected abstract List<String> configurationWarnings();
 
     /** Returns the endpoint of EC2 in a region, for requests that are sent without the SDK's large module for EC2. */
     protected abstract URI ec2Endpoint(String region);

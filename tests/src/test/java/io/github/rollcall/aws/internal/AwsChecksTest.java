@@ -74,12 +74,33 @@ class AwsChecksTest {
     }
 
     private CheckReport check(String... args) {
-        return CheckReport.of(InProcess.of(Checked::new)
+        return CheckReport.of(checked(args).run());
+    }
+
+    private InProcess checked(String... args) {
+        return InProcess.of(Checked::new)
                 .aws(iam.url())
                 .on(metadata)
                 .args("--check", "--json", "--aws-retries", "0", "--aws-timeout", "20s")
-                .args(args)
-                .run());
+                .args(args);
+    }
+
+    @Test
+    void aFileThatIsIgnoredIsAWarning() {
+        CheckReport report = CheckReport.of(checked().env("AWS_CONFIG_FILE", "$UNSET/config").run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.row("AWS credentials").result()).isEqualTo("warning");
+        assertThat(report.row("AWS credentials").remedy()).contains("UNSET is not set");
+    }
+
+    @Test
+    void aMalformedEndpointThatOnlyTheCheckUsesDoesNotFailIt() {
+        CheckReport report = CheckReport.of(checked().env("AWS_ENDPOINT_URL_STS", "nonsense").run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.row("AWS identity").result()).isEqualTo("not checked");
+        assertThat(report.row("probe").result()).isEqualTo("ok");
     }
 
     @Test

@@ -50,6 +50,13 @@ public final class AwsConfiguration {
         return files;
     }
 
+    /** Returns a message for each setting that may lead to another identity than the user intends. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>(files.warnings());
+        warnings.addAll(boto.warnings());
+        return warnings;
+    }
+
     public Optional<Configured> region() {
         return variable("AWS_REGION")
                 .or(() -> variable("AWS_DEFAULT_REGION"))
@@ -129,16 +136,21 @@ public final class AwsConfiguration {
         return defaults;
     }
 
-    /** Checks the endpoint variables, so that a mistake is reported before the first call. */
-    public void check() {
-        environment.endpointVariables().forEach((name, value) -> {
-            if (value.isEmpty()) {
-                // The SDK would take the blank value for a URL. All endpoints are resolved here anyway.
-                System.setProperty(SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property(), "true");
-            } else {
-                AwsEnvironment.url(name, value);
+    /** Overrides the variables that the SDK also reads, if it would reject a value that the AWS CLI accepts. */
+    public void overrideSdkVariables() {
+        if (environment.endpointVariables().containsValue("")) {
+            // The SDK would take the blank value for a URL. All endpoints are resolved here anyway.
+            System.setProperty(SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property(), "true");
+        }
+        for (SdkSystemSetting flag : List.of(
+                SdkSystemSetting.AWS_USE_FIPS_ENDPOINT,
+                SdkSystemSetting.AWS_USE_DUALSTACK_ENDPOINT,
+                SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS)) {
+            String value = System.getenv(flag.environmentVariable());
+            if (value != null && isOtherWordForFalse(value) && System.getProperty(flag.property()) == null) {
+                System.setProperty(flag.property(), "false");
             }
-        });
+        }
     }
 
     /** Returns true if all services are called without TLS, as emulators are. */
@@ -186,9 +198,19 @@ public final class AwsConfiguration {
                 .map(flag -> switch (flag.value().toLowerCase(Locale.ROOT)) {
                     case "true" -> true;
                     case "false" -> false;
-                    default -> throw flag.invalid("true or false");
+                    default -> {
+                        // boto3 also takes "yes" for false, which is the opposite of what the user means.
+                        if (!isOtherWordForFalse(flag.value())) {
+                            throw flag.invalid("true or false");
+                        }
+                        yield false;
+                    }
                 })
                 .orElse(false);
+    }
+
+    private static boolean isOtherWordForFalse(String value) {
+        return value.strip().matches("(?i)no?|off|0|disabled?");
     }
 
     private Optional<Configured> variableOrSetting(String name) {

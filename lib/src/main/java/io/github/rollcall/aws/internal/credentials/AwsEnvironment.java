@@ -93,6 +93,12 @@ public final class AwsEnvironment {
         return variable(name).equals(filled(Optional.ofNullable(System.getenv(name))));
     }
 
+    /** Returns a variable that the value of another variable refers to. It comes from the process if that value does. */
+    Optional<String> usedIn(String variable, String name) {
+        return Optional.ofNullable(variables.get(name))
+                .or(() -> Optional.ofNullable(isAsInProcess(variable) ? System.getenv(name) : null));
+    }
+
     public static Optional<String> property(String name) {
         return filled(Optional.ofNullable(SdkProfileGuard.property(name)));
     }

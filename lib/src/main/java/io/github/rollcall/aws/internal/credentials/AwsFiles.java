@@ -1,5 +1,7 @@
 package io.github.rollcall.aws.internal.credentials;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Section;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.NullMarked;
 public final class AwsFiles {
     private final AwsEnvironment environment;
     private final List<String> unreadable = new ArrayList<>();
+    private final List<String> pathWarnings = new ArrayList<>();
     private final Path configPath;
     private final Path credentialsPath;
     private final List<Section> config;
@@ -36,8 +39,8 @@ public final class AwsFiles {
      */
     public AwsFiles(AwsEnvironment environment) {
         this.environment = environment;
-        configPath = path(environment, "AWS_CONFIG_FILE", "~/.aws/config");
-        credentialsPath = path(environment, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials");
+        configPath = path(environment, "AWS_CONFIG_FILE", "~/.aws/config", pathWarnings);
+        credentialsPath = path(environment, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials", pathWarnings);
         config = read(configPath, unreadable);
         credentials = read(credentialsPath, unreadable);
     }
@@ -88,8 +91,36 @@ public final class AwsFiles {
         return configPath + " or " + credentialsPath;
     }
 
-    private static Path path(AwsEnvironment environment, String variable, String usual) {
-        return environment.path(variable, environment.get(variable).orElse(usual));
+    /** Returns a message for each setting that may lead to another identity than the user intends. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>(pathWarnings);
+        if (config.size() > 1 && hasTwoDefaultSections() && usesDefaultProfile()) {
+            warnings.add(configPath + " has both [default] and [profile default]. This tool merges them, but the AWS CLI"
+                    + " and boto3 use only the last one; move the settings into one section");
+        }
+        return warnings;
+    }
+
+    private boolean hasTwoDefaultSections() {
+        return config.stream().anyMatch(section -> section.name().equals("default"))
+                && config.stream().anyMatch(section -> isHeader(section.name(), "profile", "default"));
+    }
+
+    private boolean usesDefaultProfile() {
+        Set<String> chain = new HashSet<>();
+        Optional<String> name = Optional.of(selectedName());
+        while (name.isPresent() && chain.add(name.get())) {
+            name = profile(name.get())
+                    .flatMap(profile -> profile.setting("source_profile"))
+                    .map(source -> String.join("", source.lines()));
+        }
+        return chain.contains("default");
+    }
+
+    private static Path path(AwsEnvironment environment, String variable, String usual, List<String> warnings) {
+        ExpandedPath file = ExpandedPath.of(environment, variable, environment.get(variable).orElse(usual));
+        warnings.addAll(file.warnings());
+        return file.path();
     }
 
     private static List<Section> read(Path file, List<String> unreadable) {

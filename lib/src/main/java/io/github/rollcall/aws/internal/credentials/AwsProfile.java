@@ -16,7 +16,7 @@ public record AwsProfile(String name, Map<String, Setting> config, Map<String, S
     /** Returns a setting from either file, unless it is missing or blank. */
     public Optional<Setting> setting(String key) {
         return Optional.ofNullable(credentials.getOrDefault(key, config.get(key)))
-                .filter(setting -> !setting.raw().isEmpty());
+                .filter(setting -> !String.join("", setting.lines()).isEmpty());
     }
 
     public Optional<String> value(String key) {

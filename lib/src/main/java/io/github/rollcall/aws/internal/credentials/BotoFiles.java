@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,14 +43,14 @@ public final class BotoFiles {
      */
     private record Problem(String message, boolean mayConfigure) {}
 
-    private final List<Path> paths;
+    private final List<ExpandedPath> paths;
 
     /** The files, with the one of the highest priority first. */
     private final List<IniFile> files;
 
     private final List<Problem> problems;
 
-    private BotoFiles(List<Path> paths, List<IniFile> files, List<Problem> problems) {
+    private BotoFiles(List<ExpandedPath> paths, List<IniFile> files, List<Problem> problems) {
         this.paths = paths;
         this.files = files;
         this.problems = problems;
@@ -59,24 +58,27 @@ public final class BotoFiles {
 
     /** Reads {@code BOTO_CONFIG}, else the files in {@code BOTO_PATH}, else {@code /etc/boto.cfg} and {@code ~/.boto}. */
     public static BotoFiles read(AwsEnvironment environment) {
-        Stream<String> names = environment
-                .get("BOTO_CONFIG")
-                .map(Stream::of)
-                .or(() -> environment.get("BOTO_PATH").map(list -> Stream.of(list.split(":", -1))))
-                // Training never reads these files, so a lambda here would be generated at every start.
-                .orElse(Stream.of("/etc/boto.cfg", "~/.boto"));
-        BotoFiles boto =
-                read(names.map(name -> environment.path("a boto file", name)).toList());
+        Optional<String> single = environment.get("BOTO_CONFIG");
+        String variable = single.isPresent() ? "BOTO_CONFIG" : "BOTO_PATH";
+        List<String> names = single.isPresent()
+                ? List.of(single.get())
+                : List.of(environment.get(variable).orElse("/etc/boto.cfg:~/.boto").split(":", -1));
+        List<ExpandedPath> paths = new ArrayList<>();
+        for (String name : names) {
+            paths.add(ExpandedPath.of(environment, variable, name));
+        }
+        BotoFiles boto = read(paths);
         for (Problem problem : boto.problems) {
             Log.of("boto").warn(problem.message());
         }
         return boto;
     }
 
-    private static BotoFiles read(List<Path> paths) {
+    private static BotoFiles read(List<ExpandedPath> paths) {
         List<IniFile> files = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
-        for (Path path : paths) {
+        for (ExpandedPath expanded : paths) {
+            Path path = expanded.path();
             try {
                 if (Files.isRegularFile(path)) {
                     files.add(0, IniFile.read(path));
@@ -102,6 +104,15 @@ public final class BotoFiles {
         } catch (IOException | RollcallException unknown) {
             return true;
         }
+    }
+
+    /** Returns a message for each file whose name could not be expanded. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (ExpandedPath path : paths) {
+            warnings.addAll(path.warnings());
+        }
+        return warnings;
     }
 
     /** Reads the same files again, to find rotated keys. */

@@ -107,8 +107,13 @@ public final class CredentialChain {
                 .or(() -> keys(profile.credentials()))
                 .or(() -> signIn(profile, "login_session"))
                 .or(() -> profile.setting("credential_process")
-                        .map(command -> new CredentialSource.Command(profile.name(), command.raw())))
+                        .map(command -> new CredentialSource.Command(profile.name(), commandLine(command))))
                 .or(() -> keys(profile.config()));
+    }
+
+    /** Joins the lines of a command. A backslash at the end of a continued line is removed, as in a shell. */
+    private static String commandLine(Setting command) {
+        return String.join("\n", command.lines()).strip().replaceAll("\\\\?\n", " ");
     }
 
     private static boolean assumesRole(AwsProfile profile) {
@@ -182,14 +187,14 @@ public final class CredentialChain {
                         environment.path(TOKEN_FILE, file)));
     }
 
-    private static Optional<CredentialSource> signIn(AwsProfile profile, String... markers) {
+    private Optional<CredentialSource> signIn(AwsProfile profile, String... markers) {
         if (Stream.of(markers).noneMatch(profile::has)) {
             return Optional.empty();
         }
         String account = SIGN_IN_SETTINGS.stream()
                 .map(name -> profile.value(name).orElse(""))
                 .collect(Collectors.joining(" "));
-        return Optional.of(new CredentialSource.SignIn(profile.name(), account));
+        return Optional.of(new CredentialSource.SignIn(profile.name(), account, files.selectedName()));
     }
 
     /** Reads the key file of the first EC2 command-line tools, which the AWS CLI still supports. */

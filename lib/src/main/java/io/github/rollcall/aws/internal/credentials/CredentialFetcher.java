@@ -62,7 +62,7 @@ public final class CredentialFetcher {
                     ExitCode.REFUSED,
                     "no AWS credentials: cannot sign in with profile " + Printable.quote(source.profile())
                             + "; select a second profile with 'credential_process = aws configure export-credentials"
-                            + " --profile " + source.profile() + " --format process'",
+                            + " --profile " + source.selectedProfile() + " --format process'",
                     e);
         }
     }

@@ -119,8 +119,9 @@ public sealed interface CredentialSource {
      * A profile that signs in interactively, which an optional module of the SDK resolves.
      *
      * @param account the settings that select the account and the role
+     * @param selectedProfile the profile that the user has selected, which may assume a role with this sign-in
      */
-    record SignIn(String profile, String account) implements CredentialSource {
+    record SignIn(String profile, String account, String selectedProfile) implements CredentialSource {
         @Override
         public String identity() {
             return "sign-in " + profile + " " + account;
