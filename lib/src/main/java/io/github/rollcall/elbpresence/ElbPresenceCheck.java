@@ -83,7 +83,7 @@ public final class ElbPresenceCheck {
             Fact<AwsClients> account = needsRegion || groups.isEmpty()
                     ? AwsChecks.accountFor(list, aws, instance)
                     : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()));
-            TargetChecks targets = new TargetChecks(list, account);
+            TargetChecks targets = new TargetChecks(list, account, OtherOption::suggest);
             names.stream()
                     .distinct()
                     .forEach(name -> check(targets.classic("elb/" + name, Optional.empty(), name), instance));

@@ -100,7 +100,7 @@ final class Target {
             }
             resolved = null;
             if (cached == null) {
-                throw e;
+                throw wasFound ? e : OtherOption.suggest(e);
             }
             return call(request);
         }

@@ -1,5 +1,7 @@
 package io.github.rollcall.loadbalancer.internal;
 
+import java.util.function.UnaryOperator;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.Ec2DryRun;
 import io.github.rollcall.aws.internal.Permission;
@@ -33,9 +35,20 @@ public final class TargetChecks {
 
     private final Checklist list;
     private final Fact<AwsClients> aws;
+    private final UnaryOperator<RollcallException> explain;
 
     /** Creates an instance that adds its rows to this list. */
     public TargetChecks(Checklist list, Fact<AwsClients> aws) {
+        this(list, aws, UnaryOperator.identity());
+    }
+
+    /**
+     * Creates an instance for a tool that has its own remedies.
+     *
+     * @param explain receives the error of a lookup, and returns the error to report
+     */
+    public TargetChecks(Checklist list, Fact<AwsClients> aws, UnaryOperator<RollcallException> explain) {
+        this.explain = explain;
         this.list = list;
         this.aws = aws;
     }
@@ -92,7 +105,13 @@ public final class TargetChecks {
         Fact<ProbedTarget> target = list.find(
                 label,
                 aws,
-                clients -> lookup.apply(clients, region.orElseGet(clients::region)),
+                clients -> {
+                    try {
+                        return lookup.apply(clients, region.orElseGet(clients::region));
+                    } catch (RollcallException e) {
+                        throw explain.apply(e);
+                    }
+                },
                 found -> Finding.ok(found.summary()));
         return new TargetCheck(list, label, target, needs, operations -> requireEc2(region, operations));
     }
