@@ -1,6 +1,5 @@
 package io.github.rollcall.aws;
 
-import java.util.Set;
 import io.github.rollcall.aws.internal.ClientDetails;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;

@@ -57,8 +57,7 @@ public final class ProxyVariables {
         }
         int port = proxy.getPort() > 0 ? proxy.getPort() : 80;
         Proxy http = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port));
-        HttpURLConnection connection =
-                (HttpURLConnection) url.toURL().openConnection(http);
+        HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection(http);
         if (proxy.getUserInfo() != null) {
             login.isSent.remove();
             connection.setAuthenticator(login);

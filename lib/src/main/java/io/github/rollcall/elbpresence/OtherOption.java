@@ -15,8 +15,7 @@ final class OtherOption {
                 switch (AwsErrors.code(error)) {
                     case "LoadBalancerNotFound" ->
                         "for an Application or Network Load Balancer, pass its target group with --target-group";
-                    case "TargetGroupNotFound" ->
-                        "for a Classic Load Balancer, use --elb";
+                    case "TargetGroupNotFound" -> "for a Classic Load Balancer, use --elb";
                     default -> "";
                 };
         return advice.isEmpty()

@@ -1,11 +1,11 @@
 package io.github.rollcall.install;
 
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import io.github.rollcall.tool.CallerEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -18,7 +18,8 @@ final class Launcher {
             CallerEnvironment.class.getName().replace('.', '/') + ".class";
 
     /** The launcher passes these options through {@code fit_heap}, so that the user's heap sizes take precedence. */
-    private static final Predicate<String> HEAP_SIZE = Pattern.compile("-Xm[snx]\\w+").asMatchPredicate();
+    private static final Predicate<String> HEAP_SIZE =
+            Pattern.compile("-Xm[snx]\\w+").asMatchPredicate();
 
     private Launcher() {}
 

@@ -6,6 +6,7 @@ import io.github.rollcall.lifecycle.HookRules.Action;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Backoff;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,8 +20,7 @@ final class HookClient {
     private static final Duration SHORTEST_HEARTBEAT = Duration.ofSeconds(10);
 
     private static final Duration LONGEST_HEARTBEAT = Duration.ofMinutes(2);
-    private static final Duration FIRST_CHECK_RETRY = Duration.ofSeconds(2);
-    private static final Duration LONGEST_CHECK_RETRY = Duration.ofMinutes(5);
+    private static final Backoff CHECK_RETRIES = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(5), 0.2);
 
     /** While the lifecycle action is not active, the instance's state is read only once per this many attempts. */
     private static final int ATTEMPTS_PER_READ = 4;
@@ -147,8 +147,7 @@ final class HookClient {
             return Optional.empty();
         } catch (RollcallException e) {
             checkOutage.failed(e, "retrying");
-            long doubled = 1L << Math.min(checkOutage.failures() - 1, 10);
-            Duration pause = shortenedByJitter(min(FIRST_CHECK_RETRY.multipliedBy(doubled), LONGEST_CHECK_RETRY));
+            Duration pause = CHECK_RETRIES.delay(checkOutage.failures(), timeline.random());
             nextCheckAt = timeline.nanoTime() + pause.toNanos();
             return Optional.of(pause);
         }

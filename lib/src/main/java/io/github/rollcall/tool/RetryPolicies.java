@@ -1,5 +1,6 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.Backoff;
 import io.github.rollcall.tool.internal.Retry;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,9 +22,7 @@ public record RetryPolicies(Duration first, Duration most) {
 
     /** As {@link #delay(int)} with the dice given. @param random from 0 to below 1 */
     Duration delay(int failures, double random) {
-        int doublings = Math.max(0, Math.min(failures - 1, 30));
-        long ceiling = Math.min(most.toMillis(), first.toMillis() << doublings);
-        return Duration.ofMillis((long) (random * (ceiling + 1)));
+        return new Backoff(first, most, 1).delay(failures, random);
     }
 
     /**

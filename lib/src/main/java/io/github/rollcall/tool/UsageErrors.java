@@ -1,5 +1,6 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.EditDistance;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -86,26 +87,8 @@ final class UsageErrors {
         int mostTypos = name.length() <= "--abc".length() ? 1 : 2;
         return known.stream()
                 .filter(option -> option.startsWith("--") && name.length() >= 5)
-                .filter(option -> option.startsWith(name) || distance(name, option) <= mostTypos)
-                .min(Comparator.comparingInt(option -> distance(name, option)));
-    }
-
-    /** Returns the Levenshtein distance. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j < row.length; j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j < row.length; j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
+                .filter(option -> option.startsWith(name) || EditDistance.between(name, option) <= mostTypos)
+                .min(Comparator.comparingInt(option -> EditDistance.between(name, option)));
     }
 
     /** Finds a subcommand or a fixed word of a positional parameter, such as {@code alb}, that was typed as an option. */

@@ -32,7 +32,8 @@ class BotoAgreementTest extends AwsScene {
     void variablesInTheNameOfAFileAreExpanded(String variable, String name, String section) throws IOException {
         write("keys", "[" + section + "]|" + keys("AKIAFILE"));
 
-        Run run = succeeds(probe("--boto").env(variable, name).env("NAME", "key").env("TILDE", "~"));
+        Run run =
+                succeeds(probe("--boto").env(variable, name).env("NAME", "key").env("TILDE", "~"));
 
         assertThat(callers()).containsExactly(ELB + " AKIAFILE");
         assertThat(run.err()).isEmpty();
@@ -56,13 +57,15 @@ class BotoAgreementTest extends AwsScene {
     void aFileWithADollarSignInItsNameIsStillRead() throws IOException {
         Path file = write("a$HOME", "[default]|" + keys("AKIAFILE"));
 
-        assertThat(succeeds(probe().env("AWS_CONFIG_FILE", file.toString())).err()).isEmpty();
+        assertThat(succeeds(probe().env("AWS_CONFIG_FILE", file.toString())).err())
+                .isEmpty();
         assertThat(callers()).containsExactly(ELB + " AKIAFILE");
     }
 
     @Test
     void aPlainPathThatDoesNotExistLeadsToTheRole() {
-        assertThat(succeeds(probe().env("AWS_CONFIG_FILE", home + "/missing")).err()).isEmpty();
+        assertThat(succeeds(probe().env("AWS_CONFIG_FILE", home + "/missing")).err())
+                .isEmpty();
         assertThat(callers()).containsExactly(ELB + " " + INSTANCE_KEY);
     }
 
@@ -101,11 +104,7 @@ class BotoAgreementTest extends AwsScene {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "use_fips_endpoint = no",
-        "use_dualstack_endpoint = 0",
-        "ignore_configured_endpoint_urls = Off"
-    })
+    @CsvSource({"use_fips_endpoint = no", "use_dualstack_endpoint = 0", "ignore_configured_endpoint_urls = Off"})
     void otherWordsForFalseAreAccepted(String setting) throws IOException {
         write(".aws/config", "[default]|" + setting);
 
@@ -120,7 +119,8 @@ class BotoAgreementTest extends AwsScene {
 
     @Test
     void anUnsupportedProxyIsRefusedOnlyIfTheStandardEndpointNeedsIt() {
-        InProcess settings = probe("--settings").env("AWS_ENDPOINT_URL", null).env("HTTPS_PROXY", "https://127.0.0.1:9");
+        InProcess settings =
+                probe("--settings").env("AWS_ENDPOINT_URL", null).env("HTTPS_PROXY", "https://127.0.0.1:9");
 
         assertThat(settings.run().exit()).isEqualTo(78);
         succeeds(settings.env("NO_PROXY", "amazonaws.com"));
@@ -131,7 +131,8 @@ class BotoAgreementTest extends AwsScene {
     void aMalformedEndpointIsRefusedOnlyIfItIsUsed() {
         succeeds(probe().env("AWS_ENDPOINT_URL_DYNAMODB", "localhost:8000").env("AWS_ENDPOINT_URL_STS", "nonsense"));
 
-        Run run = probe().env("AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING", "nonsense").run();
+        Run run = probe().env("AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING", "nonsense")
+                .run();
         assertThat(run.exit()).isEqualTo(78);
         assertThat(run.err()).contains("AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING is 'nonsense'");
     }

@@ -192,11 +192,13 @@ class ElbPresenceCheckTest {
 
     @Test
     void aNameOfTheOtherKindLeadsToTheOtherOption() {
-        CheckReport report = CheckReport.of(check("--elb", "api", "--target-group", "web").run());
+        CheckReport report =
+                CheckReport.of(check("--elb", "api", "--target-group", "web").run());
 
         assertThat(report.row("elb/api").remedy()).contains("--target-group");
         assertThat(report.row("tg/web").remedy()).contains("--elb");
-        InProcess status = InProcess.script("ElbPresence").aws(iam.url()).on(metadata).args("--status");
+        InProcess status =
+                InProcess.script("ElbPresence").aws(iam.url()).on(metadata).args("--status");
         assertThat(status.args("--elb", "api").run().err()).contains("not found", "--target-group");
         assertThat(status.args("--target-group", "web").run().err()).contains("not found", "--elb");
     }

@@ -34,7 +34,7 @@ class LeasedLockTest extends EtcdScene {
         assertThat(second.tryAcquire("first"::equals)).isEqualTo(new Acquired());
         assertThat(canWrite(first)).isFalse();
         first.release();
-        assertThat(first.currentHolder()).contains("second");
+        assertThat(etcd.get(KEY).map(EtcdEntry::value)).contains("second");
 
         second.release();
         assertThat(etcd.get(KEY)).isEmpty();

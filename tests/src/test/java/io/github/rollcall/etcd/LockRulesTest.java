@@ -44,7 +44,7 @@ class LockRulesTest extends SimulatedEtcd {
         assertThat(List.of(second.isHeld(), mayWrite(second))).containsOnly(false);
 
         second.release();
-        assertThat(second.currentHolder()).contains("first");
+        assertThat(etcd.get(KEY).map(EtcdEntry::value)).contains("first");
         first.release();
         assertThat(first.isHeld()).isFalse();
         assertThat(second.tryAcquire()).isEqualTo(ACQUIRED);
@@ -111,9 +111,9 @@ class LockRulesTest extends SimulatedEtcd {
         assertThat(renewals).hasSize(8).containsOnly(ACQUIRED);
         lock.stopRenewing();
         pass(28);
-        assertThat(lock.currentHolder()).contains("first");
+        assertThat(etcd.get(KEY).map(EtcdEntry::value)).contains("first");
         pass(1);
-        assertThat(lock.currentHolder()).isEmpty();
+        assertThat(etcd.get(KEY).map(EtcdEntry::value)).isEmpty();
     }
 
     @Test
@@ -126,6 +126,6 @@ class LockRulesTest extends SimulatedEtcd {
         lock.release();
         pass(20);
         assertThat(renewals).singleElement().isInstanceOf(LeasedLock.Unknown.class);
-        assertThat(lock.currentHolder()).isEmpty();
+        assertThat(etcd.get(KEY).map(EtcdEntry::value)).isEmpty();
     }
 }

@@ -32,9 +32,11 @@ class HeapOptionsTest {
     }
 
     private Run launch(String script, String userOptions) throws IOException {
-        Path jar = Files.createFile(Files.createDirectories(folder.resolve("lib")).resolve("one.jar"));
+        Path jar =
+                Files.createFile(Files.createDirectories(folder.resolve("lib")).resolve("one.jar"));
         List<String> options = optionsOf(Files.readString(ToolRunner.root().resolve("scripts/" + script + ".java")));
-        Launcher.write(folder, "one", "", Launcher.Location.MOVABLE, new JavaCommand(JDK, options, List.of(jar), "One"));
+        Launcher.write(
+                folder, "one", "", Launcher.Location.MOVABLE, new JavaCommand(JDK, options, List.of(jar), "One"));
         Files.createSymbolicLink(folder.resolve("lib/runtime"), JDK);
         Programs.copy(folder.resolve("bin/one"), folder.resolve("bin/one"));
         return ToolRunner.command(folder.resolve("bin/one").toString())

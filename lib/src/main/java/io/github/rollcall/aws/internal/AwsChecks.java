@@ -1,6 +1,5 @@
 package io.github.rollcall.aws.internal;
 
-import java.util.List;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.check.internal.Checklist;
@@ -10,6 +9,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;

@@ -1,9 +1,9 @@
 package io.github.rollcall.aws.internal;
 
-import java.util.List;
 import io.github.rollcall.aws.ProxyVariables;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 

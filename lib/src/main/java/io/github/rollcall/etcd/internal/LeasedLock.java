@@ -7,7 +7,6 @@ import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -107,11 +106,6 @@ public final class LeasedLock {
     public boolean isHeld() {
         Hold current = hold;
         return current != null && current.lease().isValid();
-    }
-
-    /** Returns the value of the current holder, which may be this process. */
-    public Optional<String> currentHolder() {
-        return etcd.get(key).map(EtcdEntry::value);
     }
 
     /** Makes a transaction succeed only if this process still holds the lock when etcd applies the transaction. */

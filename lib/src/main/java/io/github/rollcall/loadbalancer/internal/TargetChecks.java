@@ -1,7 +1,5 @@
 package io.github.rollcall.loadbalancer.internal;
 
-import java.util.function.UnaryOperator;
-import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.Ec2DryRun;
 import io.github.rollcall.aws.internal.Permission;
@@ -10,9 +8,11 @@ import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.TargetCheck.Ec2Needs;
+import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;

@@ -50,7 +50,7 @@ public final class Retry {
 
     /** Doubles the delay from {@code first} up to {@code longest}. Jitter shortens each delay by up to a half. */
     public static Retry withBackoff(Duration first, Duration longest) {
-        return new Retry(new Backoff(first, longest));
+        return new Retry(new BackoffDelays(new Backoff(first, longest, 0.5)));
     }
 
     /** Takes each delay from a function. */
@@ -166,12 +166,11 @@ public final class Retry {
         }
     }
 
-    /** The jitter separates clients that failed together. Its lower bound keeps the request rate low. */
-    private record Backoff(Duration first, Duration longest) implements Delays {
+    /** This is a class instead of a lambda, because linking a lambda slows the start of a tool. */
+    private record BackoffDelays(Backoff backoff) implements Delays {
         @Override
         public Duration after(RollcallException failure, int failures) {
-            long ceiling = Math.min(longest.toMillis(), first.toMillis() << Math.min(failures - 1, 30));
-            return Duration.ofMillis(ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1));
+            return backoff.delay(failures, ThreadLocalRandom.current().nextDouble());
         }
     }
 }

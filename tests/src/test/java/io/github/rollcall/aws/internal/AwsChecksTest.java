@@ -87,7 +87,8 @@ class AwsChecksTest {
 
     @Test
     void aFileThatIsIgnoredIsAWarning() {
-        CheckReport report = CheckReport.of(checked().env("AWS_CONFIG_FILE", "$UNSET/config").run());
+        CheckReport report =
+                CheckReport.of(checked().env("AWS_CONFIG_FILE", "$UNSET/config").run());
 
         assertThat(report.exit()).isZero();
         assertThat(report.row("AWS credentials").result()).isEqualTo("warning");
@@ -96,7 +97,8 @@ class AwsChecksTest {
 
     @Test
     void aMalformedEndpointThatOnlyTheCheckUsesDoesNotFailIt() {
-        CheckReport report = CheckReport.of(checked().env("AWS_ENDPOINT_URL_STS", "nonsense").run());
+        CheckReport report =
+                CheckReport.of(checked().env("AWS_ENDPOINT_URL_STS", "nonsense").run());
 
         assertThat(report.exit()).isZero();
         assertThat(report.row("AWS identity").result()).isEqualTo("not checked");

@@ -1,7 +1,5 @@
 package io.github.rollcall.aws.internal.credentials;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Section;
@@ -12,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -95,8 +95,9 @@ public final class AwsFiles {
     List<String> warnings() {
         List<String> warnings = new ArrayList<>(pathWarnings);
         if (config.size() > 1 && hasTwoDefaultSections() && usesDefaultProfile()) {
-            warnings.add(configPath + " has both [default] and [profile default]. This tool merges them, but the AWS CLI"
-                    + " and boto3 use only the last one; move the settings into one section");
+            warnings.add(
+                    configPath + " has both [default] and [profile default]. This tool merges them, but the AWS CLI"
+                            + " and boto3 use only the last one; move the settings into one section");
         }
         return warnings;
     }
@@ -118,7 +119,8 @@ public final class AwsFiles {
     }
 
     private static Path path(AwsEnvironment environment, String variable, String usual, List<String> warnings) {
-        ExpandedPath file = ExpandedPath.of(environment, variable, environment.get(variable).orElse(usual));
+        ExpandedPath file =
+                ExpandedPath.of(environment, variable, environment.get(variable).orElse(usual));
         warnings.addAll(file.warnings());
         return file.path();
     }

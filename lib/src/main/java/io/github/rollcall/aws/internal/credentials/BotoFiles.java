@@ -62,7 +62,10 @@ public final class BotoFiles {
         String variable = single.isPresent() ? "BOTO_CONFIG" : "BOTO_PATH";
         List<String> names = single.isPresent()
                 ? List.of(single.get())
-                : List.of(environment.get(variable).orElse("/etc/boto.cfg:~/.boto").split(":", -1));
+                : List.of(environment
+                        .get(variable)
+                        .orElse("/etc/boto.cfg:~/.boto")
+                        .split(":", -1));
         List<ExpandedPath> paths = new ArrayList<>();
         for (String name : names) {
             paths.add(ExpandedPath.of(environment, variable, name));

@@ -32,14 +32,16 @@ record ExpandedPath(Path path, List<String> warnings) {
             return new ExpandedPath(literal, List.of());
         }
         List<String> problems = new ArrayList<>();
-        String expanded = Pattern.compile("\\$(?:(\\w+)|\\{([^}]*)})").matcher(name).replaceAll(found -> {
-            String used = found.group(1) == null ? found.group(2) : found.group(1);
-            Optional<String> value = environment.usedIn(variable, used);
-            if (value.isEmpty()) {
-                problems.add("the variable " + Printable.escape(used) + " is not set");
-            }
-            return Matcher.quoteReplacement(value.orElse(found.group()));
-        });
+        String expanded = Pattern.compile("\\$(?:(\\w+)|\\{([^}]*)})")
+                .matcher(name)
+                .replaceAll(found -> {
+                    String used = found.group(1) == null ? found.group(2) : found.group(1);
+                    Optional<String> value = environment.usedIn(variable, used);
+                    if (value.isEmpty()) {
+                        problems.add("the variable " + Printable.escape(used) + " is not set");
+                    }
+                    return Matcher.quoteReplacement(value.orElse(found.group()));
+                });
         Matcher user = Pattern.compile("^~([^/]+)").matcher(expanded);
         if (user.find()) {
             Optional<String> home = homeOf(user.group(1));
@@ -51,8 +53,8 @@ record ExpandedPath(Path path, List<String> warnings) {
         return new ExpandedPath(
                 environment.path(variable, expanded),
                 problems.stream()
-                        .map(problem -> "ignoring " + Printable.quote(name) + " in " + variable + ", because "
-                                + problem + "; use an absolute path")
+                        .map(problem -> "ignoring " + Printable.quote(name) + " in " + variable + ", because " + problem
+                                + "; use an absolute path")
                         .toList());
     }
 

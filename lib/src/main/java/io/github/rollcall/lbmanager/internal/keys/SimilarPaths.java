@@ -5,13 +5,13 @@ import io.github.rollcall.etcd.KeyCursor;
 import io.github.rollcall.membership.BalancerType;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.EditDistance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -70,8 +70,8 @@ public final class SimilarPaths {
             return;
         }
         for (String name : folders(prefix)) {
-            int edits =
-                    distance(name.toLowerCase(Locale.ROOT), segments.get(depth).toLowerCase(Locale.ROOT));
+            int edits = EditDistance.between(
+                    name.toLowerCase(Locale.ROOT), segments.get(depth).toLowerCase(Locale.ROOT));
             if (!name.isEmpty() && edits <= editsLeft) {
                 descend(prefix + name + "/", depth + 1, editsLeft - edits);
             }
@@ -109,20 +109,5 @@ public final class SimilarPaths {
             throw new RollcallException(ExitCode.TEMPORARY, "etcd has too many top-level keys and folders to search");
         }
         return cursor.first(from, end);
-    }
-
-    /** Returns the number of characters that must be inserted, deleted or replaced to turn one text into the other. */
-    private static int distance(String one, String other) {
-        int[] previous = IntStream.rangeClosed(0, other.length()).toArray();
-        for (int i = 0; i < one.length(); i++) {
-            int[] current = new int[previous.length];
-            current[0] = i + 1;
-            for (int j = 0; j < other.length(); j++) {
-                int replaced = previous[j] + (one.charAt(i) == other.charAt(j) ? 0 : 1);
-                current[j + 1] = Math.min(replaced, Math.min(previous[j + 1], current[j]) + 1);
-            }
-            previous = current;
-        }
-        return previous[other.length()];
     }
 }
