@@ -48,7 +48,7 @@ fit_heap() {
   rollcall_words=$rollcall_options
   for rollcall_word in $rollcall_options; do
     case $rollcall_word in @?*)
-      [ -f "${rollcall_word#@}" ] && [ -r "${rollcall_word#@}" ] || continue
+      if [ ! -f "${rollcall_word#@}" ] || [ ! -r "${rollcall_word#@}" ]; then continue; fi
       while read -r rollcall_line || [ -n "$rollcall_line" ]; do
         rollcall_words="$rollcall_words ${rollcall_line%%#*}"
       done <"${rollcall_word#@}"
