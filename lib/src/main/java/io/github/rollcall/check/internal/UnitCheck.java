@@ -1,5 +1,8 @@
 package io.github.rollcall.check.internal;
 
+import java.util.Optional;
+import java.lang.ProcessBuilder.Redirect;
+import io.github.rollcall.tool.TextFiles;
 import io.github.rollcall.check.internal.Report.Row;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
@@ -20,6 +23,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UnitCheck {
     private record Output(int exit, String text) {}
+
+    private static final Systemd SYSTEMD = new Systemctl();
 
     private final UnitFile unit;
     private final Map<String, String> shown;
@@ -46,12 +51,7 @@ public final class UnitCheck {
             throw RollcallException.withRemedy(ExitCode.REFUSED, "--check-unit needs root", "run it with sudo", null);
         }
         String service = name.replaceFirst("\\.(service|timer)$", "") + ".service";
-        Map<String, String> shown = new HashMap<>();
-        systemctl("show", "--property=Id,LoadState,User,Group,NeedDaemonReload", service)
-                .lines()
-                .map(line -> line.split("=", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> shown.put(pair[0], pair[1]));
+        Map<String, String> shown = SYSTEMD.show(service, "Id,LoadState,User,Group,NeedDaemonReload");
         if (!"loaded".equals(shown.get("LoadState"))) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
@@ -60,7 +60,7 @@ public final class UnitCheck {
                     null);
         }
         String id = shown.getOrDefault("Id", service);
-        return new UnitCheck(UnitFile.parse(id, systemctl("cat", id)), shown).check(tool);
+        return new UnitCheck(SYSTEMD.read(id), shown).check(tool);
     }
 
     private Report check(String tool) {
@@ -77,6 +77,9 @@ public final class UnitCheck {
         }
         Finding files = files();
         List<Row> rows = new ArrayList<>(List.of(new Row("unit", files)));
+        unit.ignoredSettings().ifPresent(ignored -> rows.add(new Row("unit sections", ignored)));
+        unit.values("EnvironmentFile").forEach(value -> settings(value).ifPresent(rows::add));
+        rows.addAll(new RelatedUnits(SYSTEMD, unit).rows());
         if (!files.isFailed()) {
             commands.forEach(command -> rows.addAll(rowsOf(command)));
         }
@@ -94,12 +97,36 @@ public final class UnitCheck {
             }
         }
         if ("yes".equals(shown.get("NeedDaemonReload"))) {
-            return Finding.warning(
-                    "the files of " + unit.name() + " were checked, but systemd still uses an earlier version",
-                    "run systemctl daemon-reload");
+            return outdated(unit.name());
         }
         String user = shown.getOrDefault("User", "");
         return Finding.ok(unit.name() + " is checked as the user " + (user.isEmpty() ? "root" : user));
+    }
+
+    /** Returns the warning for a unit whose files have changed since systemd loaded them. */
+    static Finding outdated(String unit) {
+        return Finding.warning(
+                "the files of " + unit + " were checked, but systemd still uses an earlier version",
+                "run systemctl daemon-reload");
+    }
+
+    /** Returns a row if a settings file has lines without effect. */
+    private Optional<Row> settings(String value) {
+        Path file = Path.of(unit.expand(value).replaceFirst("^-", ""));
+        if (!Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        try {
+            List<String> problems = SettingsFile.problems(unit, TextFiles.read(file));
+            return problems.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Row(
+                            "settings file",
+                            Finding.warning(
+                                    file + ": " + String.join("; ", problems), "correct or delete these lines")));
+        } catch (IOException | RollcallException e) {
+            return Optional.of(new Row("settings file", Finding.notChecked("cannot read " + file)));
+        }
     }
 
     private List<Row> rowsOf(List<String> command) {
@@ -115,7 +142,7 @@ public final class UnitCheck {
         UnitCopy.properties(unit, shown).forEach(property -> line.add("--property=" + property));
         line.add("--");
         line.addAll(command);
-        Output output = run(line);
+        Output output = run(line, Redirect.INHERIT);
         return Report.parse(output.text())
                 .filter(report -> report.exit() == output.exit())
                 .map(Report::rows)
@@ -129,9 +156,32 @@ public final class UnitCheck {
                                 "see the message on stderr, or journalctl -u " + copy))));
     }
 
+    private static final class Systemctl implements Systemd {
+        @Override
+        public Map<String, String> show(String unit, String properties) {
+            Map<String, String> shown = new HashMap<>();
+            systemctl("show", "--property=" + properties, "--", unit)
+                    .lines()
+                    .map(line -> line.split("=", 2))
+                    .filter(pair -> pair.length == 2)
+                    .forEach(pair -> shown.put(pair[0], pair[1]));
+            return shown;
+        }
+
+        @Override
+        public UnitFile read(String unit) {
+            return UnitFile.parse(unit, systemctl("cat", "--", unit));
+        }
+
+        @Override
+        public boolean isCalendar(String value) {
+            return run(List.of("systemd-analyze", "calendar", "--", value), Redirect.DISCARD).exit() == 0;
+        }
+    }
+
     private static String systemctl(String... arguments) {
         Output output = run(Stream.concat(Stream.of("systemctl", "--no-pager"), Stream.of(arguments))
-                .toList());
+                .toList(), Redirect.INHERIT);
         if (output.exit() != 0) {
             throw new RollcallException(
                     ExitCode.UNAVAILABLE, "systemctl " + arguments[0] + " exited with " + output.exit());
@@ -139,8 +189,8 @@ public final class UnitCheck {
         return output.text();
     }
 
-    private static Output run(List<String> command) {
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+    private static Output run(List<String> command, Redirect errors) {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors);
         builder.environment().put("SYSTEMD_COLORS", "0");
         try {
             Process process = builder.start();

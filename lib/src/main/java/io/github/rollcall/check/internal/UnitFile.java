@@ -1,5 +1,8 @@
 package io.github.rollcall.check.internal;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.charset.StandardCharsets;
@@ -11,31 +14,45 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The section {@code [Service]} of a unit and its drop-ins, as systemd.syntax(7) and systemd.unit(5) describe it. Pure.
+ * A service or a timer with its drop-ins, as systemd.syntax(7) and systemd.unit(5) describe it. Pure.
  *
  * @param name the full name, such as {@code elb-presence@nginx.service}
- * @param settings the assignments in their order, with their specifiers
+ * @param all the assignments of all sections in their order, with their specifiers
  */
 @NullMarked
-record UnitFile(String name, List<Setting> settings) {
+record UnitFile(String name, List<Setting> all) {
     private static final Pattern SPECIFIER = Pattern.compile("%(.)");
     private static final Pattern HEX_ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
     private static final Map<Character, Character> ESCAPES =
             Map.of('n', '\n', 't', '\t', 'r', '\r', 's', ' ', '\\', '\\', '"', '"', '\'', '\'');
 
-    /** One assignment. An empty value resets a list. */
-    record Setting(String key, String value) {}
+    /** {@code systemctl cat} prints this comment before each drop-in. */
+    private static final Pattern DROP_IN = Pattern.compile("# (/.*[./](service|timer)\\.d/[^/]+\\.conf)");
+
+    /** These settings look right in any section, and their absence is not obvious. */
+    private static final Pattern OWN_SECTION_ONLY = Pattern.compile("Environment(File)?|Exec[A-Z]\\w+|User|Group|OnCalendar");
+
+    /**
+     * One assignment. An empty value resets a list.
+     *
+     * @param section the name between the brackets, or an empty string if the file has no header before the assignment
+     */
+    record Setting(String file, String section, String key, String value) {}
 
     /** Parses the output of {@code systemctl cat}. */
     static UnitFile parse(String name, String text) {
         List<Setting> settings = new ArrayList<>();
-        boolean isInService = false;
+        String file = name;
+        String section = "";
         String pending = "";
-        for (String raw : text.lines().map(String::strip).toList()) {
-            if (raw.startsWith("#") || raw.startsWith(";")) {
+        // The last empty line ends a continuation at the end of the text.
+        for (String raw : (text + "\n\n").lines().map(String::strip).toList()) {
+            Matcher dropIn = DROP_IN.matcher(raw);
+            boolean isNextFile = dropIn.matches();
+            if (!isNextFile && (raw.startsWith("#") || raw.startsWith(";"))) {
                 continue;
             }
-            String line = pending + raw;
+            String line = isNextFile ? pending : pending + raw;
             if (line.replace("\\\\", "").endsWith("\\")) {
                 pending = line.substring(0, line.length() - 1) + " ";
                 continue;
@@ -43,20 +60,37 @@ record UnitFile(String name, List<Setting> settings) {
             pending = "";
             int equals = line.indexOf('=');
             if (line.startsWith("[")) {
-                isInService = line.equals("[Service]");
-            } else if (isInService && equals > 0) {
+                section = line.substring(1).replaceFirst("]$", "");
+            } else if (equals > 0) {
                 settings.add(new Setting(
+                        file,
+                        section,
                         line.substring(0, equals).strip(),
                         line.substring(equals + 1).strip()));
+            }
+            if (isNextFile) {
+                file = dropIn.group(1);
+                section = "";
             }
         }
         return new UnitFile(name, List.copyOf(settings));
     }
 
-    /** Returns the assignments of a list that follow its last reset. */
+    /** Returns the assignments in {@code [Service]}, or in {@code [Timer]} for a timer. */
+    List<Setting> settings() {
+        return all.stream()
+                .filter(setting -> setting.section().equals(ownSection()))
+                .toList();
+    }
+
+    private String ownSection() {
+        return name.endsWith(".timer") ? "Timer" : "Service";
+    }
+
+    /** Returns the assignments of a list in {@link #settings} that follow its last reset. */
     List<String> values(String key) {
         List<String> values = new ArrayList<>();
-        for (Setting setting : settings) {
+        for (Setting setting : settings()) {
             if (setting.key().equals(key) && setting.value().isEmpty()) {
                 values.clear();
             } else if (setting.key().equals(key)) {
@@ -64,6 +98,38 @@ record UnitFile(String name, List<Setting> settings) {
             }
         }
         return values;
+    }
+
+    /** Returns the units that a dependency such as {@code BindsTo=} names, with their specifiers. */
+    List<String> dependencies(String key) {
+        return all.stream()
+                .filter(setting -> setting.section().equals("Unit") && setting.key().equals(key))
+                .flatMap(setting -> Stream.of(setting.value().split("\\s+")))
+                .filter(unit -> !unit.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a warning if systemd ignores assignments because of their section. It shows no value, which may be a secret. */
+    Optional<Finding> ignoredSettings() {
+        List<String> ignored = all.stream()
+                .filter(this::isIgnored)
+                .map(setting -> Printable.escape(setting.key()) + "= in " + setting.file())
+                .distinct()
+                .toList();
+        return ignored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Finding.warning(
+                        "systemd ignores " + String.join(", ", ignored) + ", because the section is missing or wrong",
+                        "add a section header such as [" + ownSection() + "] before the setting; each file needs its own"));
+    }
+
+    private boolean isIgnored(Setting setting) {
+        if (setting.section().equals(ownSection()) || setting.section().startsWith("X-")) {
+            return false;
+        }
+        return !setting.section().matches("Unit|Install")
+                || OWN_SECTION_ONLY.matcher(setting.key()).matches();
     }
 
     /** Splits a value into words, removes their quotes and escapes, and replaces their specifiers. */

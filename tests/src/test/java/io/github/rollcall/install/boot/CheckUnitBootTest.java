@@ -90,7 +90,8 @@ class CheckUnitBootTest extends BootScene {
         guest.awaitActive("elb-presence@app");
         String before = guest.sh(SERVICES);
 
-        expect("elb-presence", "elb-presence@app", "hook/leave", "ok", "exists");
+        Run presence = expect("elb-presence", "elb-presence@app", "hook/leave", "ok", "exists");
+        expect(presence, "followed service", "ok", "app.service");
         expect("elb-presence", "server-with-presence", "command", "failed", "/root/server");
         expect("lbmanager", "lbmanager", "keys", "warning", "/lbmanager-2");
         expect("lbmanager", "lbmanager-announce@app", "key", "ok", balancer + "/multiple/" + id);
@@ -98,9 +99,11 @@ class CheckUnitBootTest extends BootScene {
         expect("etcd-aws-cluster", "etcd-in-group", "next start", "ok", "restart");
         expect("etcd-aws-cluster", "etcd-watch", "temporary folder", "ok", "writable for etcd");
         expect("etcd-aws-cluster", "etcd-leave", "etcd root role", "ok", "authorized");
-        expect("clustercron", "clustercron@report.timer", "command", "ok", "/usr/bin/touch");
+        Run job = expect("clustercron", "clustercron@report.timer", "command", "ok", "/usr/bin/touch");
+        expect(job, "timer", "warning", "is not enabled");
         expect("clustercron", "clustercron@other", "unit", "failed", "/etc/default/clustercron-other");
         softly.assertThat(unchecked).isEmpty();
+        reportsMistakesThatSystemdAccepts();
         softly.assertThat(guest.run("lbmanager --check-unit app").exit()).isEqualTo(78);
 
         String shown = guest.run("script -qec 'stty cols 60; elb-presence --check-unit server-with-presence' /dev/null")
@@ -116,10 +119,51 @@ class CheckUnitBootTest extends BootScene {
         softly.assertAll();
     }
 
-    private void expect(String tool, String unit, String check, String result, String detail) {
+    private void reportsMistakesThatSystemdAccepts() {
+        guest.sh(
+                """
+                cd /etc/systemd/system; mkdir clustercron@slip.service.d clustercron@slip.timer.d
+                echo 'Environment="CLUSTERCRON_FLEET=asg self"' > clustercron@slip.service.d/override.conf
+                printf '[Timer]\\nOnCalendar=0 6 * * *\\n' > clustercron@slip.timer.d/override.conf
+                printf 'CLUSTERCRON_OPTION=-v\\nPGHOST=db\\nexport CLUSTERCRON_COMMAND=true\\n' > /etc/default/clustercron-slip
+                echo 'export ELB_NAME=web' > /etc/default/elb-presence-ngnix
+                systemctl daemon-reload
+                """);
+        Run slip = checkUnit("clustercron", "clustercron@slip");
+        expect(slip, "unit sections", "warning", "Environment= in /etc/systemd/system/clustercron@slip.service.d/");
+        expect(slip, "settings file", "warning", "CLUSTERCRON_OPTIONS?); line 3 is ignored");
+        expect(slip, "timer", "failed", "OnCalendar=0 6 * * *");
+        expect(slip, "command", "failed", "exited with 64");
+        Run misspelled = checkUnit("elb-presence", "elb-presence@ngnix");
+        expect(misspelled, "followed service", "failed", "ngnix.service, which does not exist");
+        expect(misspelled, "command", "failed", "exited with 64");
+
+        guest.sh(
+                """
+                cd /etc/systemd/system/clustercron@slip.timer.d
+                printf '[Timer]\\nOnCalendar=2099-01-01\\n' > override.conf; sed -i '1a OnCalendar=' override.conf
+                systemctl enable --now clustercron@slip.timer
+                """);
+        expect(checkUnit("clustercron", "clustercron@slip"), "timer", "ok", "is active for 2099-01-01");
+        // An edit is checked before systemd has loaded it.
+        guest.sh("echo OnCalendar=@daily >> /etc/systemd/system/clustercron@slip.timer.d/override.conf");
+        expect(checkUnit("clustercron", "clustercron@slip"), "timer", "failed", "OnCalendar=@daily");
+    }
+
+    private Run checkUnit(String tool, String unit) {
         unchecked.remove(unit.replaceFirst("@.*", "@") + ".service");
+        return guest.run(tool + " --check-unit " + unit + " --json");
+    }
+
+    private Run expect(String tool, String unit, String check, String result, String detail) {
+        Run run = checkUnit(tool, unit);
+        expect(run, check, result, detail);
+        softly.assertThat(run.out()).doesNotContain("unit sections", "settings file");
+        return run;
+    }
+
+    private void expect(Run run, String check, String result, String detail) {
         softly.check(() -> {
-            Run run = guest.run(tool + " --check-unit " + unit + " --json");
             CheckReport.Row row = CheckReport.of(run).row(check);
             assertThat(row.result() + ": " + row.detail())
                     .as("%s", run)
@@ -150,10 +194,9 @@ class CheckUnitBootTest extends BootScene {
                 .bind(Servers.unpacked("etcd-server"), "/opt/etcd")
                 .link("/usr/bin/etcd", "/opt/etcd/usr/bin/etcd");
         try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
-            for (Path file :
-                    files.filter(path -> path.toString().endsWith(".service")).toList()) {
+            for (Path file : files.toList()) {
                 guest.write("/etc/systemd/system/" + file.getFileName(), Files.readString(file));
-                unchecked.add(file.getFileName().toString());
+                unchecked.add(file.getFileName().toString().replace(".timer", ".service"));
             }
         }
     }

@@ -1,0 +1,108 @@
+package io.github.rollcall.check.internal;
+
+import io.github.rollcall.check.internal.Report.Row;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
+import io.github.rollcall.tool.RollcallException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks the timers that start a service, and the services that it follows with {@code BindsTo=}. */
+@NullMarked
+record RelatedUnits(Systemd systemd, UnitFile service) {
+    /** Returns one row for each related unit that exists or is required. */
+    List<Row> rows() {
+        List<Row> rows = new ArrayList<>();
+        for (String name : service.dependencies("BindsTo")) {
+            if (name.endsWith(".service")) {
+                add(rows, "followed service", () -> Optional.of(followed(service.expand(name))));
+            }
+        }
+        String loaded = systemd.show(service.name(), "TriggeredBy").getOrDefault("TriggeredBy", "");
+        // systemctl quotes a name that has a backslash.
+        List<String> timers = service.words(loaded.replace("%", "%%")).stream()
+                .filter(name -> name.endsWith(".timer"))
+                .toList();
+        // systemd does not keep a disabled timer loaded, so it is found by its name.
+        for (String name : timers.isEmpty() ? List.of(service.name().replaceFirst("service$", "timer")) : timers) {
+            add(rows, "timer", () -> timer(name));
+        }
+        return rows;
+    }
+
+    private static void add(List<Row> rows, String check, Supplier<Optional<Finding>> finding) {
+        try {
+            finding.get().ifPresent(found -> rows.add(new Row(check, found)));
+        } catch (RollcallException e) {
+            rows.add(new Row(check, Finding.notChecked(e.problem())));
+        }
+    }
+
+    private Finding followed(String name) {
+        String state = systemd.show(name, "LoadState").getOrDefault("LoadState", "unknown");
+        return switch (state) {
+            case "loaded" -> Finding.ok(name + " exists");
+            case "not-found" ->
+                Finding.failed(
+                        ExitCode.CONFIG,
+                        service.name() + " follows " + name + ", which does not exist",
+                        "correct the name of the service, or install it");
+            default ->
+                Finding.failed(
+                        ExitCode.CONFIG,
+                        service.name() + " follows " + name + ", which is " + state,
+                        "see systemctl status " + name);
+        };
+    }
+
+    private Optional<Finding> timer(String name) {
+        Map<String, String> shown = systemd.show(name, "LoadState,UnitFileState,ActiveState,NeedDaemonReload");
+        return switch (shown.getOrDefault("LoadState", "not-found")) {
+            case "not-found" -> Optional.empty();
+            case "masked" ->
+                Optional.of(Finding.warning(name + " is masked, so it starts nothing", "run systemctl unmask " + name));
+            default -> Optional.of(schedule(systemd.read(name), shown));
+        };
+    }
+
+    private Finding schedule(UnitFile timer, Map<String, String> shown) {
+        String name = timer.name();
+        List<String> calendars = timer.values("OnCalendar").stream().map(timer::expand).toList();
+        // systemd skips an invalid value, and uses the others. The timer then looks normal in systemctl show.
+        for (String calendar : calendars) {
+            if (!systemd.isCalendar(calendar)) {
+                return Finding.failed(
+                        ExitCode.CONFIG,
+                        "systemd ignores OnCalendar=" + Printable.escape(calendar) + " in " + name,
+                        "use the syntax of systemd.time(7), such as '*-*-* 06:00:00 UTC', instead of cron's");
+            }
+        }
+        boolean isOutdated = "yes".equals(shown.get("NeedDaemonReload"));
+        if (!isOutdated && !"loaded".equals(shown.get("LoadState"))) {
+            return Finding.failed(
+                    ExitCode.CONFIG,
+                    name + " cannot be loaded (" + shown.get("LoadState") + ")",
+                    "see systemctl status " + name);
+        }
+        List<Finding> warnings = new ArrayList<>();
+        timer.ignoredSettings().ifPresent(warnings::add);
+        if (isOutdated) {
+            warnings.add(UnitCheck.outdated(name));
+        }
+        boolean isDisabled = Stream.of("disabled", "indirect", "linked").anyMatch(state -> state.equals(shown.get("UnitFileState")));
+        if (isDisabled || !"active".equals(shown.get("ActiveState"))) {
+            warnings.add(Finding.warning(
+                    name + (isDisabled ? " is not enabled" : " is not started"), "run systemctl enable --now " + name));
+        }
+        return warnings.isEmpty()
+                ? Finding.ok(name + " is active" + (calendars.isEmpty() ? "" : " for " + String.join(" and ", calendars)))
+                : Finding.warning(
+                        String.join("; ", warnings.stream().map(Finding::detail).toList()),
+                        String.join("; ", warnings.stream().map(Finding::remedy).toList()));
+    }
+}

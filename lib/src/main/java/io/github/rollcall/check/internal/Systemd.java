@@ -1,0 +1,21 @@
+package io.github.rollcall.check.internal;
+
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The queries that {@code --check-unit} sends to systemd. None of them changes anything. */
+@NullMarked
+interface Systemd {
+    /**
+     * Returns properties of a unit, as systemd has loaded it.
+     *
+     * @param properties their names, separated by commas
+     */
+    Map<String, String> show(String unit, String properties);
+
+    /** Reads the files of a unit, including changes that systemd has not loaded yet. */
+    UnitFile read(String unit);
+
+    /** Returns true if systemd accepts this value for {@code OnCalendar=}. */
+    boolean isCalendar(String value);
+}

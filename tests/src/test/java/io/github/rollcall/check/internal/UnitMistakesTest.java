@@ -1,0 +1,177 @@
+package io.github.rollcall.check.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Mistakes in the example units that systemd accepts silently. {@code CheckUnitBootTest} makes them under systemd. */
+class UnitMistakesTest implements Systemd {
+    private static final String SERVICE = "clustercron@report.service";
+    private static final String TIMER = "clustercron@report.timer";
+
+    private final Map<String, Map<String, String>> shown = new HashMap<>();
+    private String timerDropIn = "";
+
+    private static UnitFile example(String name, String dropIn) {
+        try {
+            String text = Files.readString(ToolRunner.root().resolve("examples/systemd/" + name.replaceFirst("@\\w+", "@")));
+            return UnitFile.parse(
+                    name, text + "\n# /etc/systemd/system/" + name + ".d/override.conf\n" + dropIn.replace('|', '\n'));
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Override
+    public Map<String, String> show(String unit, String properties) {
+        return shown.getOrDefault(unit, Map.of("LoadState", "not-found"));
+    }
+
+    @Override
+    public UnitFile read(String unit) {
+        return example(unit, timerDropIn);
+    }
+
+    @Override
+    public boolean isCalendar(String value) {
+        return value.startsWith("*-");
+    }
+
+    private List<String> related(String service) {
+        return new RelatedUnits(this, example(service, ""))
+                .rows().stream()
+                        .map(row -> row.check() + " " + row.finding().result() + ": " + row.finding().detail())
+                        .toList();
+    }
+
+    private static List<String> problems(String unit, String text) {
+        return SettingsFile.problems(example(unit, ""), text.replace('|', '\n'));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "[service]|", "[Unit]|"})
+    void aSettingOutsideItsSectionIsNotApplied(String header) {
+        UnitFile unit = example(SERVICE, header + "Environment=PASSWORD=secret");
+
+        assertThat(unit.values("Environment")).isEmpty();
+        assertThat(unit.ignoredSettings().orElseThrow().detail())
+                .contains("Environment= in /etc/systemd/system/" + SERVICE + ".d/override.conf")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void aCorrectDropInCausesNoWarning() {
+        UnitFile unit = example(
+                "elb-presence@app.service",
+                "[Unit]|After=a.service|[X-Mine]|User=a|[Service]|# /etc/nginx/conf.d/app.conf|Environment=A=b \\");
+
+        assertThat(unit.values("Environment")).endsWith("A=b");
+        assertThat(unit.ignoredSettings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '>',
+            quoteCharacter = '`',
+            value = {
+                SERVICE + " > CLUSTERCRON_OPTION=secret > line 1 sets CLUSTERCRON_OPTION > mean CLUSTERCRON_OPTIONS?",
+                SERVICE + " > A=b||CLUSTERCRON_TIMEOUT=secret > line 3 sets CLUSTERCRON_TIMEOUT > neither",
+                SERVICE + " > A=\"secret|B=c > line 1 > not closed",
+                "elb-presence@app.service > # a|export TARGET_GROUP=secret > line 2 > 'export'",
+                "elb-presence@app.service > TARGET_GROUPS=secret > line 1 > mean TARGET_GROUP?",
+                "elb-presence@app.service > leave_on=secret > line 1 > mean LEAVE_ON?",
+                "elb-presence@app.service > OPTIONS=--a|  --secret=b > line 2 > not NAME=VALUE",
+                "lbmanager.service > secret > line 1 > not NAME=VALUE",
+                "lbmanager.service > =secret > line 1 > not NAME=VALUE"
+            })
+    void aLineWithoutEffectIsNamed(String unit, String text, String line, String reason) {
+        assertThat(problems(unit, text))
+                .singleElement()
+                .asString()
+                .contains(line, reason)
+                .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "PGHOST=db|PGPORT=5432|PATH=/bin|OPTIONS=-v|ETCDCTL_API=3|AWS_REGION=eu-west-1|http_proxy=|",
+                "  # export A=b|; c||CLUSTERCRON_FLEET = asg self\r|\r|",
+                "CLUSTERCRON_COMMAND=job \\|  --all|KEY='a|export B=c'|TEXT=\"a \\\"|b\"|NAME=it's",
+                "CLUSTERCRON_DAY=1|CLUSTERCRON_COMMAND=cd /; job ${CLUSTERCRON_DAY} $DIR1|DIR2=b"
+            })
+    void theVariablesOfAJobCauseNoWarning(String text) {
+        assertThat(problems(SERVICE, text)).isEmpty();
+    }
+
+    @Test
+    void everyVariableThatTheToolsReadIsKnown() throws IOException {
+        TreeSet<String> names = new TreeSet<>();
+        Pattern variable = Pattern.compile("(?<=\")(CLUSTERCRON|ROLLCALL|ETCDCTL)_[A-Z_]*[A-Z](?=\")");
+        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                variable.matcher(Files.readString(file)).results().map(MatchResult::group).forEach(names::add);
+            }
+        }
+        // The launcher sets this variable.
+        names.remove("ROLLCALL_LC_ALL");
+
+        assertThat(names).contains("CLUSTERCRON_STORE");
+        assertThat(problems("lbmanager.service", String.join("=|", names) + "=")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '>',
+            value = {
+                "loaded enabled active no > '' > ok > active for *-*-* *:00:00 UTC",
+                "loaded disabled inactive no > '' > warning > not enabled",
+                "loaded enabled inactive no > '' > warning > not started",
+                "masked masked inactive no > '' > warning > masked",
+                "loaded enabled active no > [Timer]|OnCalendar=0 6 * * * > failed > OnCalendar=0 6 * * *",
+                "bad-setting disabled inactive no > [Timer]|OnCalendar=|OnCalendar=0 6 * * * > failed > OnCalendar=0 6",
+                "bad-setting enabled inactive no > [Timer]|OnCalendar= > failed > bad-setting",
+                "bad-setting enabled inactive yes > [Timer]|OnCalendar=*-*-* 06:00 > warning > earlier version",
+                "loaded enabled active no > OnCalendar=*-*-* 06:00 > warning > ignores OnCalendar="
+            })
+    void theTimerIsChecked(String states, String dropIn, String result, String detail) {
+        String[] state = states.split(" ", -1);
+        shown.put(
+                TIMER,
+                Map.of("LoadState", state[0], "UnitFileState", state[1], "ActiveState", state[2], "NeedDaemonReload", state[3]));
+        timerDropIn = dropIn;
+
+        assertThat(related(SERVICE))
+                .singleElement()
+                .asString()
+                .startsWith("timer " + result)
+                .contains(detail);
+    }
+
+    @Test
+    void theFollowedServiceMustExist() {
+        shown.put("nginx.service", Map.of("LoadState", "loaded"));
+
+        assertThat(related("elb-presence@nginx.service")).containsExactly("followed service ok: nginx.service exists");
+        assertThat(related("lbmanager-announce@ngnix.service"))
+                .singleElement()
+                .asString()
+                .contains("failed", "ngnix.service, which does not exist");
+        assertThat(related("lbmanager.service")).isEmpty();
+    }
+}
