@@ -72,7 +72,8 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
 
     private Finding schedule(UnitFile timer, Map<String, String> shown) {
         String name = timer.name();
-        List<String> calendars = timer.values("OnCalendar").stream().map(timer::expand).toList();
+        List<String> calendars =
+                timer.values("OnCalendar").stream().map(timer::expand).toList();
         // systemd skips an invalid value, and uses the others. The timer then looks normal in systemctl show.
         for (String calendar : calendars) {
             if (!systemd.isCalendar(calendar)) {
@@ -94,13 +95,15 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
         if (isOutdated) {
             warnings.add(UnitCheck.outdated(name));
         }
-        boolean isDisabled = Stream.of("disabled", "indirect", "linked").anyMatch(state -> state.equals(shown.get("UnitFileState")));
+        boolean isDisabled =
+                Stream.of("disabled", "indirect", "linked").anyMatch(state -> state.equals(shown.get("UnitFileState")));
         if (isDisabled || !"active".equals(shown.get("ActiveState"))) {
             warnings.add(Finding.warning(
                     name + (isDisabled ? " is not enabled" : " is not started"), "run systemctl enable --now " + name));
         }
         return warnings.isEmpty()
-                ? Finding.ok(name + " is active" + (calendars.isEmpty() ? "" : " for " + String.join(" and ", calendars)))
+                ? Finding.ok(
+                        name + " is active" + (calendars.isEmpty() ? "" : " for " + String.join(" and ", calendars)))
                 : Finding.warning(
                         String.join("; ", warnings.stream().map(Finding::detail).toList()),
                         String.join("; ", warnings.stream().map(Finding::remedy).toList()));

@@ -62,12 +62,18 @@ final class SettingsFile {
                 continue;
             }
             String name = entry.group(1).strip();
-            String line = "line " + (text.substring(0, entry.start(1)).chars().filter(c -> c == '\n').count() + 1);
+            String line = "line "
+                    + (text.substring(0, entry.start(1))
+                                    .chars()
+                                    .filter(c -> c == '\n')
+                                    .count()
+                            + 1);
             if (entry.end() > entry.end(1) && name.matches("export\\s+\\w+")) {
                 problems.add(line + " is ignored, because it starts with 'export'");
             } else if (entry.end() == entry.end(1) || !NAME.matcher(name).matches()) {
                 problems.add(line + " is ignored, because it is not NAME=VALUE");
-            } else if (entry.group(2) != null && !text.substring(entry.end(2)).strip().isEmpty()) {
+            } else if (entry.group(2) != null
+                    && !text.substring(entry.end(2)).strip().isEmpty()) {
                 problems.add(line + " has a quote that is not closed, so the rest of the file is part of its value");
             } else if (!known.contains(name) && !usedByJob.contains(name)) {
                 misspelling(name, known).ifPresent(problem -> problems.add(line + " sets " + problem));

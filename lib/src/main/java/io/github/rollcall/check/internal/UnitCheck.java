@@ -1,13 +1,12 @@
 package io.github.rollcall.check.internal;
 
-import java.util.Optional;
-import java.lang.ProcessBuilder.Redirect;
-import io.github.rollcall.tool.TextFiles;
 import io.github.rollcall.check.internal.Report.Row;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.TextFiles;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -175,13 +175,17 @@ public final class UnitCheck {
 
         @Override
         public boolean isCalendar(String value) {
-            return run(List.of("systemd-analyze", "calendar", "--", value), Redirect.DISCARD).exit() == 0;
+            return run(List.of("systemd-analyze", "calendar", "--", value), Redirect.DISCARD)
+                            .exit()
+                    == 0;
         }
     }
 
     private static String systemctl(String... arguments) {
-        Output output = run(Stream.concat(Stream.of("systemctl", "--no-pager"), Stream.of(arguments))
-                .toList(), Redirect.INHERIT);
+        Output output = run(
+                Stream.concat(Stream.of("systemctl", "--no-pager"), Stream.of(arguments))
+                        .toList(),
+                Redirect.INHERIT);
         if (output.exit() != 0) {
             throw new RollcallException(
                     ExitCode.UNAVAILABLE, "systemctl " + arguments[0] + " exited with " + output.exit());

@@ -1,16 +1,16 @@
 package io.github.rollcall.check.internal;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,7 +30,8 @@ record UnitFile(String name, List<Setting> all) {
     private static final Pattern DROP_IN = Pattern.compile("# (/.*[./](service|timer)\\.d/[^/]+\\.conf)");
 
     /** These settings look right in any section, and their absence is not obvious. */
-    private static final Pattern OWN_SECTION_ONLY = Pattern.compile("Environment(File)?|Exec[A-Z]\\w+|User|Group|OnCalendar");
+    private static final Pattern OWN_SECTION_ONLY =
+            Pattern.compile("Environment(File)?|Exec[A-Z]\\w+|User|Group|OnCalendar");
 
     /**
      * One assignment. An empty value resets a list.
@@ -103,7 +104,8 @@ record UnitFile(String name, List<Setting> all) {
     /** Returns the units that a dependency such as {@code BindsTo=} names, with their specifiers. */
     List<String> dependencies(String key) {
         return all.stream()
-                .filter(setting -> setting.section().equals("Unit") && setting.key().equals(key))
+                .filter(setting ->
+                        setting.section().equals("Unit") && setting.key().equals(key))
                 .flatMap(setting -> Stream.of(setting.value().split("\\s+")))
                 .filter(unit -> !unit.isEmpty())
                 .distinct()
@@ -121,7 +123,8 @@ record UnitFile(String name, List<Setting> all) {
                 ? Optional.empty()
                 : Optional.of(Finding.warning(
                         "systemd ignores " + String.join(", ", ignored) + ", because the section is missing or wrong",
-                        "add a section header such as [" + ownSection() + "] before the setting; each file needs its own"));
+                        "add a section header such as [" + ownSection()
+                                + "] before the setting; each file needs its own"));
     }
 
     private boolean isIgnored(Setting setting) {

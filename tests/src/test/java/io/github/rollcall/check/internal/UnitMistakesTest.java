@@ -28,7 +28,8 @@ class UnitMistakesTest implements Systemd {
 
     private static UnitFile example(String name, String dropIn) {
         try {
-            String text = Files.readString(ToolRunner.root().resolve("examples/systemd/" + name.replaceFirst("@\\w+", "@")));
+            String text =
+                    Files.readString(ToolRunner.root().resolve("examples/systemd/" + name.replaceFirst("@\\w+", "@")));
             return UnitFile.parse(
                     name, text + "\n# /etc/systemd/system/" + name + ".d/override.conf\n" + dropIn.replace('|', '\n'));
         } catch (IOException e) {
@@ -54,7 +55,8 @@ class UnitMistakesTest implements Systemd {
     private List<String> related(String service) {
         return new RelatedUnits(this, example(service, ""))
                 .rows().stream()
-                        .map(row -> row.check() + " " + row.finding().result() + ": " + row.finding().detail())
+                        .map(row -> row.check() + " " + row.finding().result() + ": "
+                                + row.finding().detail())
                         .toList();
     }
 
@@ -125,14 +127,18 @@ class UnitMistakesTest implements Systemd {
         Pattern variable = Pattern.compile("(?<=\")(CLUSTERCRON|ROLLCALL|ETCDCTL)_[A-Z_]*[A-Z](?=\")");
         try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                variable.matcher(Files.readString(file)).results().map(MatchResult::group).forEach(names::add);
+                variable.matcher(Files.readString(file))
+                        .results()
+                        .map(MatchResult::group)
+                        .forEach(names::add);
             }
         }
         // The launcher sets this variable.
         names.remove("ROLLCALL_LC_ALL");
 
         assertThat(names).contains("CLUSTERCRON_STORE");
-        assertThat(problems("lbmanager.service", String.join("=|", names) + "=")).isEmpty();
+        assertThat(problems("lbmanager.service", String.join("=|", names) + "="))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -153,7 +159,15 @@ class UnitMistakesTest implements Systemd {
         String[] state = states.split(" ", -1);
         shown.put(
                 TIMER,
-                Map.of("LoadState", state[0], "UnitFileState", state[1], "ActiveState", state[2], "NeedDaemonReload", state[3]));
+                Map.of(
+                        "LoadState",
+                        state[0],
+                        "UnitFileState",
+                        state[1],
+                        "ActiveState",
+                        state[2],
+                        "NeedDaemonReload",
+                        state[3]));
         timerDropIn = dropIn;
 
         assertThat(related(SERVICE))
