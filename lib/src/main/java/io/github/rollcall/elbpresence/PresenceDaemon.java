@@ -160,10 +160,10 @@ final class PresenceDaemon implements Participant {
             found.accept(Route.misconfigured(refusal.get(), log));
             return;
         }
-        TargetRoute.Aftercare aftercare =
-                monitoring.isServed() ? TargetRoute.Aftercare.FOLLOW_DRAIN : TargetRoute.Aftercare.NONE;
+        TargetRoute.UsedBy usedBy =
+                monitoring.isServed() ? TargetRoute.UsedBy.DAEMON_WITH_HTTP : TargetRoute.UsedBy.DAEMON;
         List<TargetRoute> routes = targets.stream()
-                .map(target -> new TargetRoute(target, otherPorts, aftercare))
+                .map(target -> new TargetRoute(target, otherPorts, usedBy))
                 .toList();
         activities = routes;
         routes.forEach(found);

@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
 /** One target during one departure. It makes the calls, and the sequence decides which call is due. Any thread may read it. */
 @NullMarked
 final class TargetRoute implements Route, Activity {
-    /** What happens to a drain whose end the sequence has not seen. */
-    enum Aftercare {
-        NONE,
-        /** The drain is followed while the notice lasts, so that the status page and the metrics show its end. */
-        FOLLOW_DRAIN,
+    /** The mode of elb-presence that leaves the target. */
+    enum UsedBy {
+        DAEMON,
+        /** A drain that nothing awaits is followed while the notice lasts, so that the status page and the metrics show its end. */
+        DAEMON_WITH_HTTP,
         /** One call looks for registrations on other ports, and a missing target is reported as an error. */
-        CHECK_PORTS
+        DEREGISTER_ONLY
     }
 
     private final Target target;
     private final OtherPorts otherPorts;
-    private final Aftercare aftercare;
+    private final UsedBy usedBy;
 
     /** The value is empty until AWS has accepted a deregistration. */
     private volatile Optional<Deregistration> accepted = Optional.empty();
@@ -51,15 +51,15 @@ final class TargetRoute implements Route, Activity {
 
     private record Deregistration(TrafficWatch watch, long firstAt) {}
 
-    TargetRoute(Target target, OtherPorts otherPorts, Aftercare aftercare) {
+    TargetRoute(Target target, OtherPorts otherPorts, UsedBy usedBy) {
         this.target = target;
         this.otherPorts = otherPorts;
-        this.aftercare = aftercare;
+        this.usedBy = usedBy;
     }
 
     /** Does not read the health first: AWS throttles a fleet that stops, and may not show a new registration yet. */
     @Override
-    public LeaveOutcome withdraw(Period period, Occasion occasion) {
+    public LeaveOutcome withdraw(Period period, Trigger trigger) {
         Failure before = failure;
         try {
             if (!target.deregister(period)) {
@@ -71,7 +71,7 @@ final class TargetRoute implements Route, Activity {
         }
         failure = null;
         TrafficWatch watch = new TrafficWatch(
-                new Health(period, occasion, accepted.isPresent()),
+                new Health(period, trigger, accepted.isPresent()),
                 Cause.DEREGISTRATION,
                 Fallback.IF_UNREADABLE,
                 log(),
@@ -101,13 +101,13 @@ final class TargetRoute implements Route, Activity {
     }
 
     @Override
-    public LeaveOutcome observe(Period period, Duration timeout, Occasion occasion) {
+    public LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
         Deregistration deregistration = accepted.orElseThrow();
         Predicate<TrafficState> isEnd =
-                state -> state == TrafficState.DRAINED || (state.isRegistered() && occasion.isUnderNotice());
+                state -> state == TrafficState.DRAINED || (state.isRegistered() && trigger.isUnderNotice());
         WaitResult result = loop(period).until(isEnd, deregistration.watch, timeout);
         if (result instanceof WaitResult.TimedOut
-                && occasion.isForHook()
+                && trigger.isForHook()
                 && target.health().state() == MemberHealth.State.ABSENT) {
             // The timeout was too short to trust the absence, and the hook leaves time to confirm it.
             result = loop(period).until(isEnd, deregistration.watch, TrafficRule.VISIBLE_WITHIN);
@@ -139,7 +139,7 @@ final class TargetRoute implements Route, Activity {
     }
 
     @Override
-    public void ended(LeaveOutcome outcome, Period period, Occasion occasion) {
+    public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
         Failure last = failure;
         if (outcome instanceof LeaveOutcome.Unknown unknown) {
             log().error("deregistration failed; the instance may still be registered: "
@@ -149,21 +149,21 @@ final class TargetRoute implements Route, Activity {
             log().warn("not drained, because another client has registered the instance; it stays registered");
         } else if (last != null) {
             if (outcome instanceof LeaveOutcome.Misconfigured
-                    && (aftercare == Aftercare.CHECK_PORTS || occasion.isForHook())) {
+                    && (usedBy == UsedBy.DEREGISTER_ONLY || trigger.isForHook())) {
                 log().trace(last.why());
                 log().error(last.message());
             } else {
                 log().info("nothing to deregister: " + last.message());
             }
         } else if (!(outcome instanceof LeaveOutcome.Drained)) {
-            lookAfter(period.orUntil(occasion::isStopping));
+            followUp(period.orUntil(trigger::isStopping));
         }
     }
 
-    private void lookAfter(Period untilStop) {
-        if (aftercare == Aftercare.CHECK_PORTS) {
+    private void followUp(Period untilStop) {
+        if (usedBy == UsedBy.DEREGISTER_ONLY) {
             otherPorts.check(target);
-        } else if (aftercare == Aftercare.FOLLOW_DRAIN && !untilStop.isOver()) {
+        } else if (usedBy == UsedBy.DAEMON_WITH_HTTP && !untilStop.isOver()) {
             HealthSource source = () -> Optional.of(List.of(target.refreshHealth()));
             TrafficWatch watch =
                     new TrafficWatch(source, Cause.DEREGISTRATION, Fallback.FAIL, log(), untilStop::nanoTime);
@@ -199,13 +199,13 @@ final class TargetRoute implements Route, Activity {
     /** Reads the health after one deregistration. */
     private final class Health implements HealthSource {
         private final Period period;
-        private final Occasion occasion;
+        private final Trigger trigger;
         private final boolean isRepeated;
         private final long deregisteredAt;
 
-        Health(Period period, Occasion occasion, boolean isRepeated) {
+        Health(Period period, Trigger trigger, boolean isRepeated) {
             this.period = period;
-            this.occasion = occasion;
+            this.trigger = trigger;
             this.isRepeated = isRepeated;
             this.deregisteredAt = period.nanoTime();
         }
@@ -236,13 +236,13 @@ final class TargetRoute implements Route, Activity {
         @Override
         public Set<Premise> premises() {
             Set<Premise> premises = new HashSet<>(target.premises());
-            if (isRepeated || !occasion.isUnderNotice()) {
+            if (isRepeated || !trigger.isUnderNotice()) {
                 premises.add(Premise.LAST_DEREGISTRATION);
             }
             // Another process may have registered the instance a moment ago, which this process has not seen.
             MemberHealth last = target.health();
             boolean wasSeen = last.isRegistered() || last.state() == MemberHealth.State.DRAINING;
-            if (occasion.isForHook()
+            if (trigger.isForHook()
                     && !wasSeen
                     && period.since(deregisteredAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0) {
                 premises.add(Premise.RECENT_REGISTRATION);

@@ -83,7 +83,7 @@ final class TargetSet {
     /** Passes on a route for each named target, and one for the search, which passes on a route for each target that it finds. */
     void routes(Consumer<Route> found) {
         Consumer<Target> leave =
-                target -> found.accept(new TargetRoute(target, otherPorts, TargetRoute.Aftercare.CHECK_PORTS));
+                target -> found.accept(new TargetRoute(target, otherPorts, TargetRoute.UsedBy.DEREGISTER_ONLY));
         all().forEach(leave);
         search.ifPresent(everywhere -> found.accept(new SearchRoute(everywhere, leave)));
     }
@@ -159,7 +159,7 @@ final class TargetSet {
         }
 
         @Override
-        public LeaveOutcome withdraw(Period period, Occasion occasion) {
+        public LeaveOutcome withdraw(Period period, Trigger trigger) {
             try {
                 return resume(everywhere, WithoutAddress.LOOK_UP, found);
             } catch (RollcallException e) {
@@ -171,7 +171,7 @@ final class TargetSet {
         }
 
         @Override
-        public void ended(LeaveOutcome outcome, Period period, Occasion occasion) {
+        public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
             if (outcome instanceof LeaveOutcome.Unknown unknown) {
                 logIncomplete(unknown.cause());
             } else if (outcome instanceof LeaveOutcome.Misconfigured wrong) {

@@ -61,7 +61,7 @@ class TargetRegistrationTest {
 
     /** Runs {@code --deregister-only} on the target, and returns the exit code. */
     private int leave() {
-        TargetRoute route = new TargetRoute(target, new OtherPorts(), TargetRoute.Aftercare.NONE);
+        TargetRoute route = new TargetRoute(target, new OtherPorts(), TargetRoute.UsedBy.DAEMON);
         return new ServiceSequence(
                         Lifecycle.none(), timing.policy(Duration.ZERO), shutdown, new Wakeup(timeline), target.log())
                 .leaveOnce(found -> found.accept(route));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.ec2.InstanceIdentity;
-import io.github.rollcall.elbpresence.TargetRoute.Aftercare;
+import io.github.rollcall.elbpresence.TargetRoute.UsedBy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
-import io.github.rollcall.lifecycle.SampleOccasion;
+import io.github.rollcall.lifecycle.SampleTrigger;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
@@ -37,11 +37,11 @@ class TargetRouteTest {
         time.close();
     }
 
-    private TargetRoute route(String script, Aftercare aftercare) {
+    private TargetRoute route(String script, UsedBy usedBy) {
         balancer = new ScriptedHealth(script, time::nanoTime);
         target = new Target(
                 "tg/api", () -> balancer, () -> new InstanceIdentity("i-1", null, null, null), history, time.host());
-        return new TargetRoute(target, otherPorts, aftercare);
+        return new TargetRoute(target, otherPorts, usedBy);
     }
 
     private static String name(LeaveOutcome outcome) {
@@ -62,17 +62,16 @@ class TargetRouteTest {
             ABSENT,     down,    retried
             """)
     void aFailedDeregistrationIsRetriedIfTrafficIsPossible(String health, String error, String expected) {
-        TargetRoute route = route("0:" + health, Aftercare.NONE);
+        TargetRoute route = route("0:" + health, UsedBy.DAEMON);
         if (!health.equals("none")) {
             target.refreshHealth();
         }
         balancer.change = error;
 
         if (expected.equals("retried")) {
-            assertThatThrownBy(() -> route.withdraw(period, SampleOccasion.STOP))
-                    .isInstanceOf(RollcallException.class);
+            assertThatThrownBy(() -> route.withdraw(period, SampleTrigger.STOP)).isInstanceOf(RollcallException.class);
         } else {
-            assertThat(name(route.withdraw(period, SampleOccasion.STOP))).isEqualTo(expected);
+            assertThat(name(route.withdraw(period, SampleTrigger.STOP))).isEqualTo(expected);
         }
         assertThat(route.hadTraffic()).isFalse();
         assertThat(route.failure()).isNotNull();
@@ -83,7 +82,7 @@ class TargetRouteTest {
             delimiter = '|',
             textBlock =
                     """
-            # occasion | script                | timeout | outcome         | from | to
+            # trigger  | script                | timeout | outcome         | from | to
             STOP       | 0:DRAINING 30:ABSENT  | 120     | Drained         | 30   | 50
             STOP       | 0:DRAINING 30:missing | 120     | Drained         | 30   | 50
             STOP       | 0:DRAINING            | 120     | TimedOut        | 120  | 120
@@ -98,12 +97,12 @@ class TargetRouteTest {
             HOOK       | 0:DRAINING            | 2       | TimedOut        | 2    | 2
             HOOK       | 0:DRAINING 1:ABSENT   | 120     | Drained         | 1    | 3
             """)
-    void theOutcomeOfADrainDependsOnTheOccasion(
-            SampleOccasion occasion, String script, int timeout, String expected, long from, long to) {
-        TargetRoute route = route(script, Aftercare.NONE);
-        assertThat(route.withdraw(period, occasion)).isEqualTo(new LeaveOutcome.Withdrawn());
+    void theOutcomeOfADrainDependsOnTheTrigger(
+            SampleTrigger trigger, String script, int timeout, String expected, long from, long to) {
+        TargetRoute route = route(script, UsedBy.DAEMON);
+        assertThat(route.withdraw(period, trigger)).isEqualTo(new LeaveOutcome.Withdrawn());
 
-        assertThat(name(route.observe(period, Duration.ofSeconds(timeout), occasion)))
+        assertThat(name(route.observe(period, Duration.ofSeconds(timeout), trigger)))
                 .isEqualTo(expected);
 
         assertThat(time.elapsed().toSeconds()).isBetween(from, to);
@@ -113,45 +112,45 @@ class TargetRouteTest {
 
     @Test
     void aStoppedInstanceIsDrainedAfterTheSecondDeregistration() {
-        TargetRoute route = route("0:stopped", Aftercare.NONE);
-        route.withdraw(period, SampleOccasion.HOOK);
-        route.withdraw(period, SampleOccasion.HOOK);
+        TargetRoute route = route("0:stopped", UsedBy.DAEMON);
+        route.withdraw(period, SampleTrigger.HOOK);
+        route.withdraw(period, SampleTrigger.HOOK);
 
-        assertThat(route.observe(period, TIMEOUT, SampleOccasion.HOOK)).isEqualTo(new LeaveOutcome.Drained());
+        assertThat(route.observe(period, TIMEOUT, SampleTrigger.HOOK)).isEqualTo(new LeaveOutcome.Drained());
     }
 
     @Test
     void aRegistrationThatAwsDoesNotShowYetIsNoDrain() {
-        TargetRoute route = route("0:ABSENT 5:DRAINING 30:ABSENT", Aftercare.NONE);
+        TargetRoute route = route("0:ABSENT 5:DRAINING 30:ABSENT", UsedBy.DAEMON);
         target.register(period);
-        route.withdraw(period, SampleOccasion.STOP);
+        route.withdraw(period, SampleTrigger.STOP);
 
-        route.observe(period, TIMEOUT, SampleOccasion.STOP);
+        route.observe(period, TIMEOUT, SampleTrigger.STOP);
 
         assertThat(time.elapsed().toSeconds()).isGreaterThanOrEqualTo(30);
     }
 
     @Test
     void aPeriodThatIsOverProvesNothing() {
-        TargetRoute route = route("0:DRAINING", Aftercare.NONE);
+        TargetRoute route = route("0:DRAINING", UsedBy.DAEMON);
         Period over = period.orUntil(() -> true);
-        assertThat(route.withdraw(over, SampleOccasion.NOTICE)).isInstanceOf(LeaveOutcome.Unknown.class);
+        assertThat(route.withdraw(over, SampleTrigger.NOTICE)).isInstanceOf(LeaveOutcome.Unknown.class);
 
-        route.withdraw(period, SampleOccasion.NOTICE);
-        assertThat(route.observe(over, TIMEOUT, SampleOccasion.NOTICE)).isEqualTo(new LeaveOutcome.Withdrawn());
+        route.withdraw(period, SampleTrigger.NOTICE);
+        assertThat(route.observe(over, TIMEOUT, SampleTrigger.NOTICE)).isEqualTo(new LeaveOutcome.Withdrawn());
     }
 
     @ParameterizedTest
     @CsvSource({"throttled, 65", "down, 0"})
     void aThrottledDeregistrationPostponesTheFirstPoll(String error, long firstPoll) {
-        TargetRoute route = route("0:ABSENT", Aftercare.NONE);
+        TargetRoute route = route("0:ABSENT", UsedBy.DAEMON);
         target.refreshDrainTime();
         balancer.change = error;
-        assertThatThrownBy(() -> route.withdraw(period, SampleOccasion.STOP)).isInstanceOf(RollcallException.class);
+        assertThatThrownBy(() -> route.withdraw(period, SampleTrigger.STOP)).isInstanceOf(RollcallException.class);
         balancer.change = "accepted";
-        route.withdraw(period, SampleOccasion.STOP);
+        route.withdraw(period, SampleTrigger.STOP);
 
-        route.observe(period, TIMEOUT, SampleOccasion.STOP);
+        route.observe(period, TIMEOUT, SampleTrigger.STOP);
 
         assertThat(balancer.reads).containsExactly(firstPoll);
         assertThat(route.failure()).isNull();
@@ -159,16 +158,16 @@ class TargetRouteTest {
 
     @ParameterizedTest
     @CsvSource({
-        "FOLLOW_DRAIN, NOTICE, ABSENT",
-        "FOLLOW_DRAIN, STOP,   UNKNOWN",
-        "CHECK_PORTS,  STOP,   DRAINING",
-        "NONE,         NOTICE, UNKNOWN"
+        "DAEMON_WITH_HTTP, NOTICE, ABSENT",
+        "DAEMON_WITH_HTTP, STOP,   UNKNOWN",
+        "DEREGISTER_ONLY,  STOP,   DRAINING",
+        "DAEMON,           NOTICE, UNKNOWN"
     })
-    void aDrainThatNothingAwaitsIsFollowedOnlyUnderANotice(Aftercare aftercare, SampleOccasion occasion, State last) {
-        TargetRoute route = route("0:DRAINING 30:ABSENT", aftercare);
+    void aDrainThatNothingAwaitsIsFollowedOnlyUnderANotice(UsedBy usedBy, SampleTrigger trigger, State last) {
+        TargetRoute route = route("0:DRAINING 30:ABSENT", usedBy);
         otherPorts.add(target, Ref.parse("api"));
 
-        route.ended(route.withdraw(period, occasion), period, occasion);
+        route.ended(route.withdraw(period, trigger), period, trigger);
         time.sleep(TIMEOUT);
 
         assertThat(target.health().state()).isEqualTo(last);
@@ -176,12 +175,12 @@ class TargetRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, STOP, false", "NONE, HOOK, true", "CHECK_PORTS, STOP, true"})
-    void anUnknownTargetIsAnErrorForAHookOrACommand(Aftercare aftercare, SampleOccasion occasion, boolean isError) {
-        TargetRoute route = route("0:missing", aftercare);
+    @CsvSource({"DAEMON, STOP, false", "DAEMON, HOOK, true", "DEREGISTER_ONLY, STOP, true"})
+    void anUnknownTargetIsAnErrorForAHookOrACommand(UsedBy usedBy, SampleTrigger trigger, boolean isError) {
+        TargetRoute route = route("0:missing", usedBy);
         balancer.change = "missing";
 
-        String log = InProcess.logOf(() -> route.ended(route.withdraw(period, occasion), period, occasion));
+        String log = InProcess.logOf(() -> route.ended(route.withdraw(period, trigger), period, trigger));
 
         assertThat(log).contains("TargetGroupNotFound");
         assertThat(log.contains("error:")).isEqualTo(isError);

@@ -114,7 +114,7 @@ class ServiceSequenceTest {
         }
 
         @Override
-        public LeaveOutcome withdraw(Period period, Occasion occasion) {
+        public LeaveOutcome withdraw(Period period, Trigger trigger) {
             attempts.add(time.elapsed().toMillis());
             assertThat(attempts).hasSizeLessThan(100);
             ScriptedHealth.error(fault).ifPresent(error -> {
@@ -130,7 +130,7 @@ class ServiceSequenceTest {
         }
 
         @Override
-        public LeaveOutcome observe(Period period, Duration timeout, Occasion occasion) {
+        public LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
             note("drain");
             boolean isInTime = timeout.compareTo(DRAIN) >= 0;
             if (!period.sleep(Collections.min(List.of(timeout, DRAIN)))) {
@@ -140,7 +140,7 @@ class ServiceSequenceTest {
         }
 
         @Override
-        public void ended(LeaveOutcome outcome, Period period, Occasion occasion) {
+        public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
             endings.add(outcome.getClass().getSimpleName());
         }
 

@@ -20,15 +20,15 @@ final class LeaveSteps {
     /** A route that gives up at its deadline has this long to log the reason. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
-    private final Terms terms;
-    private final Situation situation;
+    private final LeaveLimits limits;
+    private final TriggerTracker triggers;
     private final Period period;
     private final Log log;
     private final List<RouteExit> exits = new CopyOnWriteArrayList<>();
 
-    LeaveSteps(Terms terms, Period period, Log log) {
-        this.terms = terms;
-        this.situation = terms.situation();
+    LeaveSteps(LeaveLimits limits, Period period, Log log) {
+        this.limits = limits;
+        this.triggers = limits.triggers();
         this.period = period;
         this.log = log;
     }
@@ -70,11 +70,11 @@ final class LeaveSteps {
     }
 
     private int exitCode(RouteExit exit) {
-        return terms.policy().exitCode(exit.outcome(), terms.mode());
+        return limits.policy().exitCode(exit.outcome(), limits.mode());
     }
 
     private void add(Route route) {
-        RouteExit exit = new RouteExit(route, terms);
+        RouteExit exit = new RouteExit(route, limits);
         exits.add(exit);
         start(exit);
     }
@@ -96,14 +96,15 @@ final class LeaveSteps {
     /** Returns true if every route has finished. A stopping daemon does not wait for a request that hangs beyond its limits. */
     private boolean awaitRoutes() {
         long start = period.nanoTime();
-        boolean isDaemon = terms.mode() == LeavePolicy.Mode.DAEMON;
-        period.await(() -> areRoutesFinished() || (isDaemon && situation.isStopping()), Timeline.FOREVER);
+        boolean isDaemon = limits.mode() == LeavePolicy.Mode.DAEMON;
+        period.await(() -> areRoutesFinished() || (isDaemon && triggers.isStopping()), Timeline.FOREVER);
         Duration limit = Duration.ZERO;
         while (!areRoutesFinished() && !period.isOver()) {
-            Duration drain = terms.awaitsDrain() ? terms.policy().drainTimeout() : Duration.ZERO;
+            Duration drain = limits.awaitsDrain() ? limits.policy().drainTimeout() : Duration.ZERO;
             limit = Collections.max(List.of(
-                    limit, terms.retryFor().plus(terms.extension()).plus(drain).plus(GRACE)));
-            Duration left = limit.minus(period.since(situation.orStop(start)));
+                    limit,
+                    limits.retryFor().plus(limits.extension()).plus(drain).plus(GRACE)));
+            Duration left = limit.minus(period.since(triggers.orStop(start)));
             if (left.isNegative() || left.isZero()) {
                 exits.stream().filter(RouteExit::isRunning).forEach(RouteExit::logAbandoned);
                 return false;
@@ -119,27 +120,27 @@ final class LeaveSteps {
 
     /** Returns false if the linger was interrupted. */
     private boolean linger(Period wanted) {
-        Duration linger = terms.policy().linger();
-        if (!linger.isZero() && terms.isServing() && exits.stream().anyMatch(RouteExit::hadTraffic)) {
+        Duration linger = limits.policy().linger();
+        if (!linger.isZero() && limits.isServing() && exits.stream().anyMatch(RouteExit::hadTraffic)) {
             log.info("lingering", "for", linger);
-            wanted.await(() -> !terms.isServing(), linger);
+            wanted.await(() -> !limits.isServing(), linger);
         }
         return !wanted.isOver();
     }
 
     /** This is the only place in which a tool's departure can complete a hook. */
     private void report() {
-        boolean hasHook = situation.hasTerminationHook();
+        boolean hasHook = triggers.hasTerminationHook();
         List<LeaveOutcome> outcomes = exits.stream().map(RouteExit::outcome).toList();
         boolean isOut = outcomes.stream().allMatch(outcome -> LeavePolicy.isOut(outcome, hasHook))
-                && (!hasHook || (situation.isUnderNotice() && !predatesHook()));
-        if (isOut && !situation.isStopping()) {
+                && (!hasHook || (triggers.isUnderNotice() && !predatesHook()));
+        if (isOut && !triggers.isStopping()) {
             log.info("out of service until the notice ends");
         }
-        situation.report(period, isOut ? Progress.OUT : Progress.IN_TRANSITION);
+        triggers.report(period, isOut ? Progress.OUT : Progress.IN_TRANSITION);
         if (outcomes.stream().anyMatch(LeaveOutcome.Misconfigured.class::isInstance)) {
-            situation.stopHeartbeats(period);
-            if (situation.isHeld()) {
+            triggers.stopHeartbeats(period);
+            if (triggers.isHeld()) {
                 log.error(
                         "cannot confirm that the instance has left; the termination hook is not completed and ends with"
                                 + " its timeout");

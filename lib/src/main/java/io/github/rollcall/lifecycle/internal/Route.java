@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Route {
-    /** What is happening to the instance. The values can change during a wait, and the period is then woken. */
-    interface Occasion {
+    /** Why the instance leaves. The values can change during a wait, and the period is then woken. */
+    interface Trigger {
         /** Returns true if the process will exit after this departure. */
         boolean isStopping();
 
@@ -32,14 +32,14 @@ public interface Route {
      * @return {@link LeaveOutcome.Withdrawn} if a drain follows, or else the final outcome
      * @throws RollcallException if another attempt may succeed
      */
-    LeaveOutcome withdraw(Period period, Occasion occasion);
+    LeaveOutcome withdraw(Period period, Trigger trigger);
 
     /**
      * Observes the drain. It polls once even if no time remains.
      *
      * @return {@link LeaveOutcome.Withdrawn} if the period is over first
      */
-    default LeaveOutcome observe(Period period, Duration timeout, Occasion occasion) {
+    default LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
         throw new IllegalStateException("a route that returns Withdrawn must observe its drain");
     }
 
@@ -49,7 +49,7 @@ public interface Route {
     }
 
     /** Receives the outcome on the route's thread, whenever an attempt to leave has ended. */
-    default void ended(LeaveOutcome outcome, Period period, Occasion occasion) {}
+    default void ended(LeaveOutcome outcome, Period period, Trigger trigger) {}
 
     /** Returns a route that stands for targets with which nothing can be done. It makes no call. */
     static Route misconfigured(RollcallException cause, Log log) {
@@ -60,7 +60,7 @@ public interface Route {
             }
 
             @Override
-            public LeaveOutcome withdraw(Period period, Occasion occasion) {
+            public LeaveOutcome withdraw(Period period, Trigger trigger) {
                 return new LeaveOutcome.Misconfigured(cause);
             }
         };

@@ -24,8 +24,8 @@ final class RouteExit {
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
 
     private final Route route;
-    private final Terms terms;
-    private final Situation situation;
+    private final LeaveLimits limits;
+    private final TriggerTracker triggers;
     private final Log log;
     private final OutageLog outage;
     private OptionalLong drainStart = OptionalLong.empty();
@@ -35,10 +35,10 @@ final class RouteExit {
     private volatile boolean endedUnderNotice;
     private volatile boolean endedDuringStop;
 
-    RouteExit(Route route, Terms terms) {
+    RouteExit(Route route, LeaveLimits limits) {
         this.route = route;
-        this.terms = terms;
-        this.situation = terms.situation();
+        this.limits = limits;
+        this.triggers = limits.triggers();
         this.log = route.log();
         this.outage = new OutageLog(log);
     }
@@ -49,10 +49,10 @@ final class RouteExit {
         period.timeline().start("leave", () -> {
             try {
                 outcome = leave(period);
-                endedUnderNotice = situation.isUnderNotice();
-                endedDuringStop = situation.isStopping();
+                endedUnderNotice = triggers.isUnderNotice();
+                endedDuringStop = triggers.isStopping();
                 if (!period.isOver()) {
-                    route.ended(outcome, period, situation);
+                    route.ended(outcome, period, triggers);
                 }
             } catch (RuntimeException | Error e) {
                 outcome = new LeaveOutcome.Unknown(new RollcallException(Tool.internalError(log, e), "internal error"));
@@ -72,7 +72,7 @@ final class RouteExit {
         }
         while (true) {
             outcome = drain(period);
-            if (!(outcome instanceof LeaveOutcome.RegisteredAgain) || !situation.isUnderNotice() || period.isOver()) {
+            if (!(outcome instanceof LeaveOutcome.RegisteredAgain) || !triggers.isUnderNotice() || period.isOver()) {
                 return outcome;
             }
             log.warn("the instance is registered again, probably by another client; deregistering again");
@@ -86,15 +86,15 @@ final class RouteExit {
     /** Retries until the time is over. Under a notice it then reports the failure, and continues until the stop. */
     private LeaveOutcome withdraw(Period period) {
         long start = period.nanoTime();
-        for (Duration beforeStop = terms.retryFor(); ; beforeStop = Timeline.FOREVER) {
+        for (Duration beforeStop = limits.retryFor(); ; beforeStop = Timeline.FOREVER) {
             try {
                 return retry(period, start, beforeStop);
             } catch (RollcallException e) {
                 LeaveOutcome unknown = new LeaveOutcome.Unknown(e);
-                if (period.isOver() || situation.isStopping()) {
+                if (period.isOver() || triggers.isStopping()) {
                     return unknown;
                 }
-                route.ended(unknown, period, situation);
+                route.ended(unknown, period, triggers);
             }
         }
     }
@@ -104,15 +104,15 @@ final class RouteExit {
         AtomicReference<Duration> left = new AtomicReference<>(Duration.ZERO);
         return Retry.withDelays((failure, failures) -> pause(polling, Objects.requireNonNull(left.get())))
                 .when(error -> {
-                    Duration time = (situation.isStopping() ? terms.retryFor() : beforeStop)
-                            .minus(period.since(situation.orStop(start)))
-                            .plus(error.isTransient() ? terms.extension() : Duration.ZERO);
+                    Duration time = (triggers.isStopping() ? limits.retryFor() : beforeStop)
+                            .minus(period.since(triggers.orStop(start)))
+                            .plus(error.isTransient() ? limits.extension() : Duration.ZERO);
                     left.set(time);
                     return time.compareTo(LAST_CHANCE) >= 0;
                 })
                 .clock(period::nanoTime, time -> sleep(period, time))
                 .logging(outage)
-                .get(() -> polling.call(() -> route.withdraw(period, situation)));
+                .get(() -> polling.call(() -> route.withdraw(period, triggers)));
     }
 
     /** Pauses shrink towards the deadline. Otherwise a fleet would leave part of AWS's request limit unused and miss it. */
@@ -123,34 +123,34 @@ final class RouteExit {
 
     /** A stop ends the pause, because it sets a new deadline. */
     private boolean sleep(Period period, Duration time) {
-        boolean wasStopping = situation.isStopping();
-        period.await(() -> situation.isStopping() != wasStopping, time);
+        boolean wasStopping = triggers.isStopping();
+        period.await(() -> triggers.isStopping() != wasStopping, time);
         return !period.isOver();
     }
 
     /** The timeout counts from the first wait, and a repeated withdrawal does not restart it. */
     private LeaveOutcome drain(Period period) {
         LeaveOutcome result = outcome;
-        if (terms.awaitsDrain() && !period.isOver()) {
+        if (limits.awaitsDrain() && !period.isOver()) {
             wasObserved = true;
             drainStart = OptionalLong.of(drainStart.orElseGet(period::nanoTime));
-            Duration left = terms.policy().drainTimeout().minus(period.since(drainStart.getAsLong()));
-            result = route.observe(period.orUntil(() -> !terms.awaitsDrain()), left, situation);
+            Duration left = limits.policy().drainTimeout().minus(period.since(drainStart.getAsLong()));
+            result = route.observe(period.orUntil(() -> !limits.awaitsDrain()), left, triggers);
             logIfUnobserved(result);
-            if (result instanceof LeaveOutcome.Withdrawn && !terms.isServing()) {
+            if (result instanceof LeaveOutcome.Withdrawn && !limits.isServing()) {
                 log.info("stopped waiting for the drain because the command has exited");
             }
         }
         boolean isWithdrawn = result instanceof LeaveOutcome.Withdrawn || LeavePolicy.isUnobserved(result);
-        return isWithdrawn && !terms.isServing() ? new LeaveOutcome.Drained() : result;
+        return isWithdrawn && !limits.isServing() ? new LeaveOutcome.Drained() : result;
     }
 
     private void logIfUnobserved(LeaveOutcome result) {
-        Duration timeout = terms.policy().drainTimeout();
+        Duration timeout = limits.policy().drainTimeout();
         if (result instanceof LeaveOutcome.Presumed presumed) {
             log.warn("the drain could not be confirmed; continuing", "reason", presumed.reason());
         } else if (result instanceof LeaveOutcome.TimedOut late) {
-            if (terms.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS) {
+            if (limits.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS) {
                 log.error("not drained in " + Durations.format(timeout), "last", late.reason());
             } else {
                 log.warn("not drained after --drain-timeout; continuing", "after", timeout, "reason", late.reason());
@@ -160,7 +160,7 @@ final class RouteExit {
 
     /** Returns true if a termination hook depends on this route, and the last outcome is older than the notice. */
     boolean predatesHook() {
-        return situation.isForHook() && (!endedUnderNotice || outcome instanceof LeaveOutcome.Withdrawn);
+        return triggers.isForHook() && (!endedUnderNotice || outcome instanceof LeaveOutcome.Withdrawn);
     }
 
     boolean isUnobservedSinceBeforeStop() {

@@ -24,7 +24,7 @@ public final class ServiceSequence {
     private final Shutdown shutdown;
     private final Log log;
     private final Timeline timeline;
-    private final Situation situation;
+    private final TriggerTracker triggers;
 
     /**
      * Creates the sequence without making a call.
@@ -37,7 +37,7 @@ public final class ServiceSequence {
         this.shutdown = shutdown;
         this.log = log;
         this.timeline = wakeup.timeline();
-        this.situation = new Situation(lifecycle, wakeup);
+        this.triggers = new TriggerTracker(lifecycle, wakeup);
     }
 
     /**
@@ -55,8 +55,8 @@ public final class ServiceSequence {
     }
 
     private void watchNotices(Consumer<Presence> changed) {
-        lifecycle.start(shutdown, unused -> changed.accept(situation.follow()));
-        changed.accept(situation.follow());
+        lifecycle.start(shutdown, unused -> changed.accept(triggers.follow()));
+        changed.accept(triggers.follow());
     }
 
     /** Runs a daemon until a stop is requested and the instance has left, and returns the exit code. */
@@ -64,23 +64,24 @@ public final class ServiceSequence {
         timeline.start("stop", () -> {
             Period.until(shutdown, timeline).sleep(Timeline.FOREVER);
             new Threads(shutdown::fail).watched(() -> monitoring.awaitStop(shutdown, log));
-            situation.stop();
+            triggers.stop();
         });
-        Terms terms = new Terms(policy, LeavePolicy.Mode.DAEMON, situation, tool::isServing, tool::hasCrashed);
+        LeaveLimits limits =
+                new LeaveLimits(policy, LeavePolicy.Mode.DAEMON, triggers, tool::isServing, tool::hasCrashed);
         while (true) {
-            Situation.Turn turn = situation.turn();
+            TriggerTracker.Turn turn = triggers.turn();
             Period period = turn.period();
             if (!turn.isDeparture()) {
                 rejoin(tool, period.orUntil(shutdown::isRequested));
                 period.sleep(Timeline.FOREVER);
                 continue;
             }
-            LeaveSteps steps = new LeaveSteps(terms, period, log);
+            LeaveSteps steps = new LeaveSteps(limits, period, log);
             steps.run(tool::routes);
-            period.await(situation::isStopping, Timeline.FOREVER);
+            period.await(triggers::isStopping, Timeline.FOREVER);
             if (!period.isOver()) {
                 steps.reviewAtStop();
-                return finish(tool.stop(steps.exitCode()), terms);
+                return finish(tool.stop(steps.exitCode()), limits);
             }
         }
     }
@@ -89,8 +90,7 @@ public final class ServiceSequence {
         if (!period.isOver()) {
             tool.rejoin(
                     period,
-                    isInService ->
-                            situation.report(period, isInService ? Progress.IN_SERVICE : Progress.IN_TRANSITION));
+                    isInService -> triggers.report(period, isInService ? Progress.IN_SERVICE : Progress.IN_TRANSITION));
         }
     }
 
@@ -99,15 +99,15 @@ public final class ServiceSequence {
         if (lifecycle.hasTerminationHook()) {
             watchNotices(presence -> {});
         }
-        situation.stop();
-        Terms terms = new Terms(policy, LeavePolicy.Mode.COMMAND, situation, () -> true, () -> false);
-        LeaveSteps steps = new LeaveSteps(terms, situation.turn().period(), log);
+        triggers.stop();
+        LeaveLimits limits = new LeaveLimits(policy, LeavePolicy.Mode.COMMAND, triggers, () -> true, () -> false);
+        LeaveSteps steps = new LeaveSteps(limits, triggers.turn().period(), log);
         steps.run(routes);
-        return lifecycle.hasTerminationHook() ? finish(steps.exitCode(), terms) : steps.exitCode();
+        return lifecycle.hasTerminationHook() ? finish(steps.exitCode(), limits) : steps.exitCode();
     }
 
-    private int finish(int code, Terms terms) {
-        boolean areHooksDone = lifecycle.finish(terms.hookPatience());
+    private int finish(int code, LeaveLimits limits) {
+        boolean areHooksDone = lifecycle.finish(limits.hookPatience());
         shutdown.throwFailure();
         return code == ExitCode.OK && !areHooksDone ? ExitCode.TEMPORARY : code;
     }

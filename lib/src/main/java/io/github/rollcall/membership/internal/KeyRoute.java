@@ -60,8 +60,8 @@ public final class KeyRoute implements Route {
 
     /** If etcd does not confirm the deletion, only an observed drain can show that the instance has left. */
     @Override
-    public LeaveOutcome withdraw(Period period, Occasion occasion) {
-        Period beforeStop = period.orUntil(occasion::isStopping);
+    public LeaveOutcome withdraw(Period period, Trigger trigger) {
+        Period beforeStop = period.orUntil(trigger::isStopping);
         keys.withdraw(beforeStop);
         if (!beforeStop.await(keys::isWithdrawn, ttl) && !beforeStop.isOver()) {
             log.warn("could not confirm that the keys are deleted; they expire with their leases", "after", ttl);
@@ -72,16 +72,16 @@ public final class KeyRoute implements Route {
         if (!beforeStop.isOver() && keys.isWithdrawn()) {
             keys.confirmed();
         }
-        boolean isFinal = occasion.isStopping() && !period.isOver();
+        boolean isFinal = trigger.isStopping() && !period.isOver();
         boolean isConfirmed = isFinal ? keys.close() : keys.isWithdrawn();
         return isConfirmed || hasTerminationHook ? new LeaveOutcome.Withdrawn() : unknown("etcd is unreachable");
     }
 
     @Override
-    public LeaveOutcome observe(Period period, Duration timeout, Occasion occasion) {
+    public LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
         long start = period.nanoTime();
         // After a stop, the keys cannot become known any more.
-        period.await(() -> keys.members().isPresent() || occasion.isStopping(), timeout);
+        period.await(() -> keys.members().isPresent() || trigger.isStopping(), timeout);
         Optional<Set<MemberKey>> members = keys.members();
         if (period.isOver()) {
             return new LeaveOutcome.Withdrawn();
@@ -89,7 +89,7 @@ public final class KeyRoute implements Route {
         if (members.isEmpty()) {
             String reason = "Docker has not listed its containers";
             log.warn("could not confirm the drain, because " + reason);
-            return occasion.isStopping() ? unknown(reason) : new LeaveOutcome.TimedOut(reason);
+            return trigger.isStopping() ? unknown(reason) : new LeaveOutcome.TimedOut(reason);
         }
         if (members.get().isEmpty()) {
             return new LeaveOutcome.NeverRegistered();

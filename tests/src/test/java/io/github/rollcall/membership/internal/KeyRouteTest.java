@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
-import io.github.rollcall.lifecycle.SampleOccasion;
+import io.github.rollcall.lifecycle.SampleTrigger;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.LoadBalancer;
@@ -137,7 +137,7 @@ class KeyRouteTest {
     @CsvSource(
             textBlock =
                     """
-            # occasion, second of the deletion, calls, outcome, second of the outcome
+            # trigger, second of the deletion, calls, outcome, second of the outcome
             NOTICE,         5,    withdraw confirmed, Withdrawn, 5
             NOTICE,         100,  withdraw confirmed, Withdrawn, 100
             NOTICE,         9999, withdraw,           Unknown,   600
@@ -147,11 +147,11 @@ class KeyRouteTest {
             STOP_WITH_HOOK, 100,  close,              Withdrawn, 0
             """)
     void anUnconfirmedDeletionIsLeftToTheDrainOnlyForAHook(
-            SampleOccasion occasion, int deletedAt, String calls, String expected, long second) {
+            SampleTrigger trigger, int deletedAt, String calls, String expected, long second) {
         keys.isWithdrawn = deletedAt == 0;
         at(deletedAt, () -> keys.isWithdrawn = true);
 
-        assertThat(name(route(occasion.isForHook()).withdraw(until(600), occasion)))
+        assertThat(name(route(trigger.isForHook()).withdraw(until(600), trigger)))
                 .isEqualTo(expected);
 
         assertThat(String.join(" ", keys.calls)).isEqualTo(calls);
@@ -160,8 +160,8 @@ class KeyRouteTest {
 
     @ParameterizedTest
     @CsvSource({"HOOK, 600, TimedOut, 120", "STOP_WITH_HOOK, 600, Unknown, 0", "HOOK, 50, Withdrawn, 50"})
-    void unknownMembersAreNeverDrained(SampleOccasion occasion, int periodEnd, String expected, long second) {
-        assertThat(name(route(true).observe(until(periodEnd), TIMEOUT, occasion)))
+    void unknownMembersAreNeverDrained(SampleTrigger trigger, int periodEnd, String expected, long second) {
+        assertThat(name(route(true).observe(until(periodEnd), TIMEOUT, trigger)))
                 .isEqualTo(expected);
         assertThat(time.elapsed().toSeconds()).isEqualTo(second);
     }
@@ -170,7 +170,7 @@ class KeyRouteTest {
     void aToolWithoutMembersHasNothingToDrain() {
         keys.members = Optional.of(Set.of());
 
-        assertThat(route(true).observe(period, TIMEOUT, SampleOccasion.HOOK))
+        assertThat(route(true).observe(period, TIMEOUT, SampleTrigger.HOOK))
                 .isEqualTo(new LeaveOutcome.NeverRegistered());
         assertThat(route(true).hadTraffic()).isFalse();
         keys.werePublished = true;
@@ -183,7 +183,7 @@ class KeyRouteTest {
         aws.add("api", script);
         at(60, () -> keys.members = Optional.of(Set.of(API)));
 
-        assertThat(name(route(true).observe(period, TIMEOUT, SampleOccasion.HOOK)))
+        assertThat(name(route(true).observe(period, TIMEOUT, SampleTrigger.HOOK)))
                 .isEqualTo(expected);
     }
 
@@ -280,7 +280,7 @@ class KeyRouteTest {
         aws.add("api", "0:UNUSED 20:DRAINING 60:ABSENT");
         keys.members = Optional.of(Set.of(API));
 
-        String log = InProcess.logOf(() -> route(true).observe(period, TIMEOUT, SampleOccasion.HOOK));
+        String log = InProcess.logOf(() -> route(true).observe(period, TIMEOUT, SampleTrigger.HOOK));
 
         assertThat(log).contains("drained members=1").doesNotContain("warning");
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * while the period of that progress lasts. Thread-safe.
  */
 @NullMarked
-final class Situation implements Route.Occasion {
+final class TriggerTracker implements Route.Trigger {
     /** The work that is due, which is a departure or a presence, and its period. */
     record Turn(boolean isDeparture, Period period) {}
 
@@ -24,7 +24,7 @@ final class Situation implements Route.Occasion {
     /** This counts the starts and ends of notices before the stop, so that even a short notice ends a period. */
     private volatile int changes;
 
-    Situation(Lifecycle lifecycle, Wakeup wakeup) {
+    TriggerTracker(Lifecycle lifecycle, Wakeup wakeup) {
         this.lifecycle = lifecycle;
         this.wakeup = wakeup;
     }

@@ -2,8 +2,8 @@ package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.lifecycle.internal.Route;
 
-/** The occasions on which a route is left. */
-public enum SampleOccasion implements Route.Occasion {
+/** The reasons for which a route is left. */
+public enum SampleTrigger implements Route.Trigger {
     STOP,
     NOTICE,
     HOOK,

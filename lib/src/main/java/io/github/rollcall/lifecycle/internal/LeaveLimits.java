@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Applies a tool's policy to the current situation. The results change if a notice, a stop or a crash occurs. */
+/** The waits and timeouts that a tool's policy sets at this moment. They change if a notice, a stop or a crash occurs. */
 @NullMarked
-record Terms(
+record LeaveLimits(
         LeavePolicy policy,
         LeavePolicy.Mode mode,
-        Situation situation,
+        TriggerTracker triggers,
         BooleanSupplier serving,
         BooleanSupplier crashed) {
     /** After a crash, a withdrawal is retried only this long, so that the restart is not delayed. */
@@ -20,7 +20,7 @@ record Terms(
     }
 
     boolean awaitsDrain() {
-        return isServing() && (policy.awaitDrain() == LeavePolicy.AwaitDrain.ALWAYS || situation.isForHook());
+        return isServing() && (policy.awaitDrain() == LeavePolicy.AwaitDrain.ALWAYS || triggers.isForHook());
     }
 
     Duration retryFor() {
@@ -29,7 +29,7 @@ record Terms(
 
     /** Returns the additional time that a waiting termination hook provides. */
     Duration extension() {
-        return !crashed.getAsBoolean() && situation.isHeld() ? LeavePolicy.LONGEST_DRAIN : Duration.ZERO;
+        return !crashed.getAsBoolean() && triggers.isHeld() ? LeavePolicy.LONGEST_DRAIN : Duration.ZERO;
     }
 
     Duration hookPatience() {
