@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal;
 
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.tool.ExitCode;
@@ -14,7 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,7 +31,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
-/** Looks up the addresses of an instance with {@code ec2:DescribeInstances}. */
+/** Looks up the addresses of an instance, in EC2 or in its own metadata service. */
 @NullMarked
 public final class InstanceAddresses {
     private static final List<String> ADDRESS_PATHS = List.of(
@@ -38,6 +39,8 @@ public final class InstanceAddresses {
 
     /** EC2 releases the addresses of an instance in these states. */
     private static final Set<String> TERMINATED = Set.of("shutting-down", "terminated");
+
+    private static final String INTERFACES = "network/interfaces/macs/";
 
     private InstanceAddresses() {}
 
@@ -48,22 +51,59 @@ public final class InstanceAddresses {
      * @throws RollcallException if the request fails, or if EC2 does not know the instance or its addresses
      */
     public static Map<String, Set<String>> byVpc(AwsClients aws, String id) {
-        Node instance = select(AwsErrors.translate(() -> describe(aws, id)), "reservationSet/item/instancesSet/item")
+        return find(aws, id).orElseThrow(() -> unknown(aws, id));
+    }
+
+    /** Returns the error for an instance that EC2 does not list. */
+    public static RollcallException unknown(AwsClients aws, String id) {
+        return new RollcallException(ExitCode.CONFIG, "EC2 has no instance " + id + " in " + aws.region());
+    }
+
+    /** Returns the addresses as {@link #byVpc} does, or nothing if EC2 does not know the instance. */
+    public static Optional<Map<String, Set<String>>> find(AwsClients aws, String id) {
+        return select(AwsErrors.translate(() -> describe(aws, id)), "reservationSet/item/instancesSet/item")
                 .filter(item -> text(item, "instanceId").equals(id))
                 .findFirst()
-                .orElseThrow(() ->
-                        new RollcallException(ExitCode.CONFIG, "EC2 has no instance " + id + " in " + aws.region()));
+                .map(instance -> addresses(instance, id));
+    }
+
+    /**
+     * Returns this instance's addresses as {@link #byVpc} does, without a permission. The VPC is an empty string if it is not listed.
+     *
+     * @throws RollcallException if the metadata service cannot be read
+     */
+    public static Map<String, Set<String>> ofThisInstance(InstanceMetadataClient metadata) {
+        Map<String, Set<String>> addresses = new HashMap<>();
+        for (String entry : lines(metadata, INTERFACES).toList()) {
+            if (entry.matches("[0-9a-fA-F:]{17}/?")) {
+                String folder = INTERFACES + entry.replace("/", "") + "/";
+                String vpc = metadata.readWithRetries(folder + "vpc-id").orElse("");
+                Stream.concat(lines(metadata, folder + "local-ipv4s"), lines(metadata, folder + "ipv6s"))
+                        .forEach(address -> add(addresses, vpc, address));
+            }
+        }
+        return addresses;
+    }
+
+    private static Stream<String> lines(InstanceMetadataClient metadata, String path) {
+        return metadata.readWithRetries(path).orElse("").lines().map(String::strip);
+    }
+
+    private static void add(Map<String, Set<String>> addresses, String vpc, String address) {
+        String canonical = IpAddress.canonical(address);
+        if (canonical != null) {
+            addresses.computeIfAbsent(vpc, key -> new HashSet<>()).add(canonical);
+        }
+    }
+
+    private static Map<String, Set<String>> addresses(Node instance, String id) {
         Map<String, Set<String>> addresses = new HashMap<>();
         for (Node owner : Stream.concat(Stream.of(instance), select(instance, "networkInterfaceSet/item"))
                 .toList()) {
             String vpc = text(text(owner, "vpcId").isEmpty() ? instance : owner, "vpcId");
             ADDRESS_PATHS.stream()
                     .flatMap(path -> select(owner, path))
-                    .map(address -> IpAddress.canonical(address.getTextContent().strip()))
-                    .filter(Objects::nonNull)
-                    .forEach(address -> addresses
-                            .computeIfAbsent(vpc, key -> new HashSet<>())
-                            .add(address));
+                    .forEach(address -> add(addresses, vpc, address.getTextContent().strip()));
         }
         if (addresses.containsKey("")
                 || (addresses.isEmpty() && !TERMINATED.contains(text(instance, "instanceState/name")))) {
