@@ -9,6 +9,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.traffic.Hosts;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,18 +152,20 @@ class ScriptRegistrationsTest {
     }
 
     @Test
-    void aRegistrationDuringTheBlockIsAFailure() {
+    void aRegistrationDuringTheBlockIsAWarning() {
         assertEnds(
                 world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> api.register(FIRST))),
-                75,
-                "registered again during the block",
-                "lbmanager");
+                0,
+                "warning: was registered again during the block");
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 
     @Test
     void anEmptyListRunsNothing() {
-        assertEnds(world.run(rc -> rc.whileOut(List.of(), TIMEOUT, () -> seen.add(null))), 78, "empty");
+        assertEnds(world.run(rc -> rc.whileOut(List.of(), TIMEOUT, () -> seen.add(null))), 0, "empty");
+        assertEnds(world.run(rc -> rc.putBack(List.of(), TIMEOUT)), 0, "nothing was put back");
+        assertEnds(world.run(rc -> rc.putBack(rc.registrations("i-9", ""), TIMEOUT)), 0, "nothing was put back");
+        assertEnds(world.run(rc -> rc.takeOut(List.of(), TIMEOUT)), 0, "nothing was taken out");
         assertEnds(
                 world.run(rc -> rc.whileOut(rc.registrations("i-9", ""), TIMEOUT, () -> seen.add(null))),
                 78,
@@ -547,5 +550,160 @@ class ScriptRegistrationsTest {
         api.failHealthChecks("i-2");
 
         assertThat(patch("i-1").err()).contains("i-2:8080 is out of service").doesNotContain("i-1:8080 is in service");
+    }
+
+    /** Lists the members, lets somebody else make a change, and returns the second member as it was listed. */
+    private List<Registration> secondBefore(Runnable change) {
+        List<Registration> listed = world.open().members("tg/api").subList(1, 2);
+        change.run();
+        return listed;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 600})
+    void aMemberThatWasRemovedSinceItWasListedStaysOut(int secondsLater) {
+        List<Registration> listed = secondBefore(() -> api.deregister(SECOND));
+        world.simulation.sleep(Duration.ofSeconds(secondsLater));
+
+        assertEnds(world.run(rc -> rc.whileOut(listed, TIMEOUT, () -> seen.add(api.state("i-2")))), 0, "stays out");
+
+        assertThat(seen).containsExactly(State.ABSENT);
+        assertThat(aws.calls("RegisterTargets")).isEmpty();
+        assertThat(leftOut()).isEmpty();
+    }
+
+    @Test
+    void aLoopDoesNotUndoTheTakeOutOfAnotherScript() {
+        List<Registration> listed =
+                secondBefore(() -> world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)));
+
+        assertEnds(
+                world.run(rc -> {
+                    rc.takeOut(listed, TIMEOUT);
+                    rc.putBack(listed, TIMEOUT);
+                }),
+                0,
+                "stays out");
+
+        assertThat(api.state("i-2")).isEqualTo(State.ABSENT);
+        assertEnds(world.run(rc -> rc.putBack("i-2", TIMEOUT)), 0);
+        assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void oneLaggingReadDoesNotMakeAMemberSomebodyElses() {
+        Member third = new Member("i-3", 8080);
+        api.register(third);
+        List<Registration> listed = world.open().members("tg/api").subList(2, 3);
+        aws.lag(Duration.ofSeconds(5));
+
+        assertEnds(world.run(rc -> rc.whileOut(listed, TIMEOUT, () -> {})), 0);
+
+        assertThat(api.state(third).isRegistered()).isTrue();
+    }
+
+    @Test
+    void aMemberThatTheScriptNamesItselfIsRegisteredAfterTheBlock() {
+        assertEnds(world.run(rc -> rc.whileOut(List.of(Registration.of("tg/api", "i-3")), TIMEOUT, () -> {})), 0);
+
+        assertThat(api.state("i-3")).isEqualTo(State.HEALTHY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatThisRunTookOutReturnsEvenWithoutAFolder(boolean hasFolder) throws IOException {
+        if (!hasFolder) {
+            Files.writeString(folder.resolve("state"), "");
+        }
+        List<Registration> listed = secondBefore(() -> {});
+
+        assertEnds(
+                world.run(rc -> {
+                    rc.takeOut(listed, TIMEOUT);
+                    rc.whileOut(listed, TIMEOUT, () -> {});
+                }),
+                0);
+
+        assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aRemovalDuringTheFirstHealthChecksIsNotUndone() {
+        Runnable removeSoon = () -> world.simulation.after(Duration.ofSeconds(5), () -> api.deregister(FIRST));
+
+        assertEnds(world.run(rc -> rc.whileOut("i-1", TIMEOUT, removeSoon)), 75, "i-1:8080 is not in service");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+        assertThat(leftOut()).isEmpty();
+    }
+
+    @Test
+    void aRecordThatWasDeletedSinceTheSearchNoLongerApplies() {
+        failToPatch();
+        List<Registration> found = world.open().registrations("i-1", "");
+        world.run(rc -> rc.putBack("i-1", TIMEOUT));
+        api.deregister(FIRST);
+
+        assertEnds(world.run(rc -> rc.whileOut(found, TIMEOUT, () -> {})), 0, "stays out");
+
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void theBlockDoesNotRunIfAMemberReturnsWhileAnotherDrains() {
+        aws.classic("web").with("i-1", "i-2").deregistrationDelay(Duration.ofMinutes(8));
+        world.simulation.after(Duration.ofMinutes(7), () -> api.register(FIRST));
+
+        assertEnds(patch("i-1"), 75, "tg/api: i-1:8080 is not drained");
+
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void aPutBackAwaitsAMemberThatLeftAndReturnedByItself() {
+        List<Registration> listed = secondBefore(() -> api.deregister(SECOND));
+
+        assertEnds(
+                world.run(rc -> {
+                    rc.takeOut(listed, TIMEOUT);
+                    api.register(SECOND);
+                    rc.putBack(listed, TIMEOUT);
+                }),
+                0);
+
+        assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
+        assertThat(aws.calls("RegisterTargets")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobThatLeftAMemberOutFailsUntilTheMemberIsBack(boolean isTakeOut) {
+        Runnable patch = () -> {
+            throw new RollcallException(3, "no disk");
+        };
+        ScriptRegistrations.inJob("patch", () -> assertEnds(isTakeOut ? loop(patch) : failToPatch(), 3));
+
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", "i-2")), 75, "tg/api i-1:8080", REMEDY);
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("report", "i-1")), 0, "warning: a script left", REMEDY);
+        assertThat(world.run(rc -> rc.checkLeftOutBy("report", "i-2"))).isEqualTo(new Result(0, ""));
+        aws.deny("DescribeTargetHealth");
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", "i-1")), 75, REMEDY);
+
+        aws.heal();
+        api.register(FIRST);
+        world.simulation.sleep(TIMEOUT);
+
+        assertThat(world.run(rc -> rc.checkLeftOutBy("patch", "i-1"))).isEqualTo(new Result(0, ""));
+    }
+
+    @Test
+    void aJobDoesNotFailForAFinalTakeOutOrADeletedLoadBalancer() {
+        ScriptRegistrations.inJob("retire", () -> world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)));
+        ScriptRegistrations.inJob("patch", this::failToPatch);
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("retire", "i-2")), 0);
+
+        aws.delete(api);
+
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", "i-1")), 0);
     }
 }

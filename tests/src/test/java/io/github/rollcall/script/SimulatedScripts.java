@@ -30,14 +30,21 @@ final class SimulatedScripts implements AutoCloseable {
     /** The exit code and the standard error of a run. */
     record Result(int exit, String err) {}
 
-    final Simulation simulation = new Simulation(1);
-    final StrictAws aws = new StrictAws(simulation);
+    final Simulation simulation;
+    final StrictAws aws;
     final Map<String, Hosts.Host> hosts = new HashMap<>();
     private final Path state;
-    private final AwsClients clients = aws.clients("script", 2);
+    private final AwsClients clients;
 
     SimulatedScripts(Path state) {
+        this(state, 1);
+    }
+
+    SimulatedScripts(Path state, long seed) {
         this.state = state;
+        simulation = new Simulation(seed);
+        aws = new StrictAws(simulation);
+        clients = aws.clients("script", 2);
     }
 
     /** Returns the entry point of a new run. */

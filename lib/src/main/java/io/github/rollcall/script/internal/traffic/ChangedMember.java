@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.Log;
 import org.jspecify.annotations.NullMarked;
 
@@ -11,10 +12,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record ChangedMember(Place place, Deregistration deregistration, Origin origin) {
-    /** Where the member was when the call began. */
+    /** Where the member was before the call changed it. */
     enum Origin {
         /** No script had taken it out. */
         UNRECORDED,
+        /** The script made it with {@code Registration.of}, and so wants it in service wherever it is now. */
+        NAMED,
         /** A script had recorded it, but it is registered. */
         RECORDED,
         /** A script had taken it out, so its instance may be half patched. */
@@ -33,6 +36,25 @@ record ChangedMember(Place place, Deregistration deregistration, Origin origin) 
 
     boolean isOurs() {
         return origin != Origin.LEAVING;
+    }
+
+    boolean isRecorded() {
+        return origin == Origin.RECORDED || origin == Origin.LEFT_OUT;
+    }
+
+    static boolean isOut(State state) {
+        return state == State.DRAINING || state == State.ABSENT;
+    }
+
+    /** Corrects what the script's list says, which can be hours old, by the state that AWS reports now. */
+    ChangedMember seenAs(State state) {
+        Origin current =
+                switch (origin) {
+                    case UNRECORDED, LEAVING -> isOut(state) ? Origin.LEAVING : Origin.UNRECORDED;
+                    case RECORDED -> isOut(state) ? Origin.LEFT_OUT : Origin.RECORDED;
+                    case NAMED, LEFT_OUT -> origin;
+                };
+        return new ChangedMember(place, state == State.IN_SERVICE ? deregistration.healthy() : deregistration, current);
     }
 
     ChangedMember with(Deregistration changed) {

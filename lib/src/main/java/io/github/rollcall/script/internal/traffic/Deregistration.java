@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param isReturning true if a registration was attempted since the last observed drain
  * @param since the time of the last deregistration
  * @param script the {@link ScriptLife#id} of a run that called {@code takeOut} and is not known to have finished, or an empty string
+ * @param job the job of {@code onMaster} in whose block it was taken out, or an empty string
  */
 @NullMarked
 record Deregistration(
@@ -29,7 +30,8 @@ record Deregistration(
         boolean isDrained,
         boolean isReturning,
         Instant since,
-        String script) {
+        String script,
+        String job) {
     /** Whether the member is expected back. */
     enum Intent {
         /** {@code whileOut} or {@code putBack} has not finished. */
@@ -64,24 +66,41 @@ record Deregistration(
 
     Deregistration with(Intent changed) {
         return new Deregistration(
-                balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script);
+                balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script, job);
     }
 
-    Deregistration withScript(String changed) {
+    Deregistration by(String changedScript, String changedJob) {
         return new Deregistration(
-                balancer, place, member, owner, intent, wasHealthy, isDrained, isReturning, since, changed);
+                balancer,
+                place,
+                member,
+                owner,
+                intent,
+                wasHealthy,
+                isDrained,
+                isReturning,
+                since,
+                changedScript,
+                changedJob);
+    }
+
+    Deregistration healthy() {
+        return new Deregistration(
+                balancer, place, member, owner, intent, true, isDrained, isReturning, since, script, job);
     }
 
     Deregistration deregisteredAt(Instant time) {
-        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script);
+        return new Deregistration(
+                balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script, job);
     }
 
     Deregistration drained() {
-        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, true, false, since, script);
+        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, true, false, since, script, job);
     }
 
     Deregistration returning() {
-        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script);
+        return new Deregistration(
+                balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script, job);
     }
 
     Registration asRegistration() {

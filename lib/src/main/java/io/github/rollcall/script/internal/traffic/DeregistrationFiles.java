@@ -64,6 +64,9 @@ record DeregistrationFiles(Path folder) {
         fields.setProperty("isReturning", String.valueOf(record.isReturning()));
         fields.setProperty("since", record.since().toString());
         fields.setProperty("script", record.script());
+        if (!record.job().isEmpty()) {
+            fields.setProperty("job", record.job());
+        }
         Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
         // Unlike a channel, this stream also works on an interrupted thread.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
@@ -107,7 +110,8 @@ record DeregistrationFiles(Path folder) {
                     Boolean.parseBoolean(field(fields, "isDrained")),
                     Boolean.parseBoolean(field(fields, "isReturning")),
                     Instant.parse(field(fields, "since")),
-                    fields.getProperty("script", "")));
+                    fields.getProperty("script", ""),
+                    fields.getProperty("job", "")));
         } catch (NoSuchFileException deletedMeanwhile) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException | DateTimeException e) {

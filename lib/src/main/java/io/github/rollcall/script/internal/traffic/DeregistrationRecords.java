@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Remembers which members scripts have taken out, and decides when such a record no longer applies. Thread-safe. */
 @NullMarked
@@ -30,13 +33,16 @@ final class DeregistrationRecords {
 
     private static final String RUNNING = "running ";
 
+    private static final InheritableThreadLocal<@Nullable String> JOB = new InheritableThreadLocal<>();
+
     private final Supplier<Path> folder;
     private final Hosts hosts;
     private final InstantSource clock;
     private final ScriptLife life;
     private final Set<String> awaitingTheEnd = ConcurrentHashMap.newKeySet();
     private final Set<String> ofThisRun = ConcurrentHashMap.newKeySet();
-    private final Set<String> unsaved = ConcurrentHashMap.newKeySet();
+    private final Map<String, Deregistration> unsaved = new ConcurrentHashMap<>();
+    private final Set<String> notTakenOut = ConcurrentHashMap.newKeySet();
 
     DeregistrationRecords(Supplier<Path> folder, Hosts hosts, InstantSource clock, ScriptLife life) {
         this.folder = folder;
@@ -54,14 +60,40 @@ final class DeregistrationRecords {
     }
 
     Optional<Deregistration> find(String key) {
-        return files().find(key);
+        return Optional.ofNullable(unsaved.get(key)).or(() -> files().find(key));
+    }
+
+    /** Runs a block, and writes the name of the job into the records that the block saves. */
+    static void inJob(String job, Runnable block) {
+        String outer = JOB.get();
+        JOB.set(job);
+        try {
+            block.run();
+        } finally {
+            JOB.set(outer);
+        }
+    }
+
+    /** Notes that this run was asked to take a member out, but somebody else had done so already. */
+    void noteNotTakenOut(String key) {
+        notTakenOut.add(key);
+    }
+
+    boolean wasNotTakenOut(String key) {
+        return notTakenOut.contains(key);
+    }
+
+    /** Returns true if the record is from {@code whileOut}, or from a {@code takeOut} of this script that is not final. */
+    boolean isUnfinished(Deregistration record) {
+        return record.isTemporary() || record.script().equals(life.id());
     }
 
     void save(Deregistration record) {
         if (!record.isTemporary() && life.isObserved() && awaitingTheEnd.add(record.key())) {
             settleAtTheEnd(record.key());
         }
-        write(record.withScript(record.isTemporary() ? "" : life.id()));
+        notTakenOut.remove(record.key());
+        write(record.by(record.isTemporary() ? "" : life.id(), Objects.requireNonNullElse(JOB.get(), record.job())));
     }
 
     /** A {@code takeOut} becomes final when its script finishes. Until then, a claim shows that the script is still running. */
@@ -72,7 +104,7 @@ final class DeregistrationRecords {
             try (running) {
                 find(key).filter(record -> record.script().equals(life.id())).ifPresent(record -> {
                     if (isFinished) {
-                        write(record.withScript(""));
+                        write(record.by("", record.job()));
                     } else {
                         Log.of(record.balancer())
                                 .warn(
@@ -91,7 +123,7 @@ final class DeregistrationRecords {
             files().save(record);
             unsaved.remove(record.key());
         } catch (IOException e) {
-            if (unsaved.add(record.key())) {
+            if (unsaved.put(record.key(), record) == null) {
                 Log.of(record.balancer())
                         .warn(
                                 "a later run will not know that this member is out, because " + folder()
@@ -106,11 +138,12 @@ final class DeregistrationRecords {
     void forget(Deregistration record) {
         files().forget(record);
         ofThisRun.remove(record.key());
+        unsaved.remove(record.key());
     }
 
     /** Returns the sentence that tells the operator how to bring a member back. */
     String remedy(Deregistration record) {
-        if (!unsaved.contains(record.key())) {
+        if (!unsaved.containsKey(record.key())) {
             return record.remedy();
         }
         Integer port = record.member().port();
@@ -136,12 +169,31 @@ final class DeregistrationRecords {
      */
     List<Deregistration> takenOutByThisScript(Place place, List<MemberHealth> listed) {
         return current(
-                record -> record.script().equals(life.id())
-                        && record.place().equals(place.key())
-                        && isAbandoned(record)
-                        && !MemberLocks.isTaken(folder(), RUNNING + record.key())
+                record -> record.place().equals(place.key())
+                        && isFromAnEarlierRun(record)
                         && !(isInService(record, listed) && isOlder(record, SETTLED)),
                 record -> isInService(record, listed));
+    }
+
+    private boolean isFromAnEarlierRun(Deregistration record) {
+        return record.script().equals(life.id())
+                && isAbandoned(record)
+                && !MemberLocks.isTaken(folder(), RUNNING + record.key());
+    }
+
+    /** Returns the records of members that should have been put back, and that no script is working on. It makes no request. */
+    List<Deregistration> overdue() {
+        return files().all().stream()
+                .filter(record -> record.isTemporary()
+                        ? !MemberLocks.isTaken(folder(), record.key())
+                        : life.isObserved() && isFromAnEarlierRun(record))
+                .toList();
+    }
+
+    /** Returns true if the member is not in service and its instance still exists, given the members of its load balancer. */
+    boolean isStillOut(Deregistration record, List<MemberHealth> listed) {
+        boolean isInService = isInService(record, listed);
+        return applies(record, isInService) && !isInService;
     }
 
     private static boolean isInService(Deregistration record, List<MemberHealth> listed) {

@@ -3,20 +3,27 @@ package io.github.rollcall.script.internal.traffic;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Retry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Applies {@link LastMemberRule} to every load balancer of one call. Not thread-safe. */
+/**
+ * Reads every load balancer of one call just before the deregistration. It applies {@link LastMemberRule}, and updates the members
+ * to their present state. Not thread-safe.
+ */
 @NullMarked
 final class LastMemberGuard {
     /** Scripts hold this claim from their check to their record, so that two of them cannot rely on each other. */
@@ -56,52 +63,72 @@ final class LastMemberGuard {
         }
     }
 
+    private final ScriptClock clock;
     private final DeregistrationRecords records;
     private final List<List<ChangedMember>> byPlace;
     private final List<List<ChangedMember>> covered = new ArrayList<>();
 
-    LastMemberGuard(DeregistrationRecords records, List<ChangedMember> targets) {
+    LastMemberGuard(ScriptClock clock, DeregistrationRecords records, List<ChangedMember> targets) {
+        this.clock = clock;
         this.records = records;
         byPlace = List.copyOf(targets.stream()
                 .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
                 .values());
     }
 
-    /** Only warns, for {@code takeOut}, whose purpose can be to empty a load balancer. */
-    void warn() {
+    /** Only warns, for {@code takeOut}, whose purpose can be to empty a load balancer. Returns the updated members. */
+    List<ChangedMember> warn() {
+        List<ChangedMember> updated = new ArrayList<>();
         for (List<ChangedMember> targets : byPlace) {
             try {
-                warnIfLast(view(targets));
+                View view = view(targets);
+                warnIfLast(view);
+                updated.addAll(view.targets);
             } catch (RollcallException e) {
                 targets.get(0).log().warn("cannot tell whether a healthy member remains: " + e.getMessage());
+                updated.addAll(targets);
             }
         }
+        return updated;
     }
 
-    /** Waits while another member is about to serve, refuses to take out the last healthy one, and otherwise runs the action. */
-    void admit(Retry retry, Runnable action) {
-        Optional<View> refused = retry.get(() -> {
+    /**
+     * Waits while another member is about to serve, and refuses to take out the last healthy one. Otherwise it passes the updated
+     * members to the action, and returns them.
+     */
+    List<ChangedMember> admit(Retry retry, Consumer<List<ChangedMember>> action) {
+        List<View> views = retry.get(() -> {
             try (MemberLocks claims = new MemberLocks(records.folder())) {
                 if (!claims.take(CHECKING)) {
                     throw new RollcallException(ExitCode.TEMPORARY, "another script is about to take a member out");
                 }
-                return decide(byPlace.stream().map(this::view).toList(), action);
+                List<View> current = byPlace.stream().map(this::view).toList();
+                if (refused(current).isEmpty()) {
+                    accept(current);
+                    action.accept(targets(current));
+                }
+                return current;
             }
         });
-        if (refused.isPresent()) {
-            View view = refused.get();
+        refused(views).ifPresent(view -> {
             throw new RollcallException(
                     ExitCode.TEMPORARY,
                     view.place().name() + ": " + view.names() + " is the last healthy member, so it was not taken out"
                             + view.others() + "; to accept an outage, use takeOut and putBack");
-        }
+        });
+        return targets(views);
     }
 
-    private Optional<View> decide(List<View> views, Runnable action) {
+    private static Optional<View> refused(List<View> views) {
+        return views.stream().filter(view -> view.verdict() == Verdict.LAST).findFirst();
+    }
+
+    private static List<ChangedMember> targets(List<View> views) {
+        return views.stream().flatMap(view -> view.targets.stream()).toList();
+    }
+
+    private void accept(List<View> views) {
         for (View view : views) {
-            if (view.verdict() == Verdict.LAST) {
-                return Optional.of(view);
-            }
             if (view.verdict() == Verdict.NOT_YET) {
                 throw new RollcallException(
                         ExitCode.TEMPORARY,
@@ -114,13 +141,12 @@ final class LastMemberGuard {
             warnOfOtherPorts(view);
             if (view.verdict() == Verdict.COVERED
                     && view.targets.stream()
-                            .anyMatch(one -> one.origin() == ChangedMember.Origin.UNRECORDED
+                            .anyMatch(one -> one.isOurs()
+                                    && !one.isRecorded()
                                     && one.deregistration().wasHealthy())) {
                 covered.add(view.targets);
             }
         }
-        action.run();
-        return Optional.empty();
     }
 
     /** Fails if the other members have stopped serving during the drain, for example because of a script on another host. */
@@ -136,10 +162,37 @@ final class LastMemberGuard {
         }
     }
 
+    /** A response that contradicts the script's list may lag behind that list, so the load balancer is then read again later. */
     private View view(List<ChangedMember> targets) {
+        View view = read(targets);
+        if (ours(view.targets).equals(ours(targets))) {
+            return view;
+        }
+        if (!clock.pause().test(TrafficRule.VISIBLE_WITHIN)) {
+            throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
+        }
+        return read(targets);
+    }
+
+    private static List<Member> ours(List<ChangedMember> targets) {
+        return targets.stream()
+                .filter(ChangedMember::isOurs)
+                .map(ChangedMember::member)
+                .toList();
+    }
+
+    private View read(List<ChangedMember> targets) {
         Place place = targets.get(0).place();
         List<MemberHealth> listed = place.balancer().health();
-        return new View(targets, listed, records.in(place, listed));
+        Map<Member, State> states = new HashMap<>();
+        listed.forEach(
+                one -> states.put(place.member(one.member().id(), one.member().port()), one.state()));
+        return new View(
+                targets.stream()
+                        .map(one -> one.seenAs(states.getOrDefault(one.member(), State.ABSENT)))
+                        .toList(),
+                listed,
+                records.in(place, listed));
     }
 
     private static void warnIfLast(View view) {

@@ -1,13 +1,16 @@
 package io.github.rollcall.script.internal.traffic;
 
+import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.script.internal.traffic.ChangedMember.Origin;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.ExitWatch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -32,18 +35,16 @@ final class RegistrationChange {
 
     void takeOut(List<ChangedMember> targets) {
         watched(() -> {
-            new LastMemberGuard(records, targets).warn();
-            record(targets);
-            drain(targets);
+            List<ChangedMember> current = new LastMemberGuard(clock, records, targets).warn();
+            begin(current);
+            drain(current);
         });
     }
 
     void putBack(List<ChangedMember> targets) {
         watched(() -> {
-            targets.stream()
-                    .filter(one -> one.isOurs() && one.origin() != Origin.UNRECORDED)
-                    .forEach(this::remember);
-            giveBack(targets);
+            targets.stream().filter(ChangedMember::isRecorded).forEach(this::remember);
+            giveBack(targets, traffic::stateOf);
         });
     }
 
@@ -53,14 +54,28 @@ final class RegistrationChange {
             out.put(one.deregistration().key(), one);
         });
         watched(() -> {
-            LastMemberGuard guard = new LastMemberGuard(records, targets);
-            guard.admit(traffic.retry(), () -> record(targets));
-            drainOrUndo(targets, guard);
+            LastMemberGuard guard = new LastMemberGuard(clock, records, targets);
+            List<ChangedMember> current = guard.admit(traffic.retry(), this::begin);
+            drainOrUndo(current, guard);
             block.run();
             exit.finishOnExit();
-            traffic.confirmStillOut(latest(targets));
-            giveBack(latest(targets));
+            giveBack(latest(current), this::stateAfterTheBlock);
         });
+    }
+
+    /** A registration during the block is only a warning, because a restarted service often registers itself. */
+    private TrafficState stateAfterTheBlock(ChangedMember one) {
+        TrafficState state = traffic.stateOf(one);
+        if (state.isRegistered()) {
+            one.log()
+                    .warn(
+                            "was registered again during the block, and may have received traffic",
+                            "member",
+                            one.member());
+        } else if (state == TrafficState.UNKNOWN) {
+            one.log().warn("cannot tell whether it stayed out during the block", "member", one.member());
+        }
+        return state;
     }
 
     private void watched(Runnable work) {
@@ -75,6 +90,14 @@ final class RegistrationChange {
         }
     }
 
+    private void begin(List<ChangedMember> targets) {
+        targets.stream()
+                .filter(one -> !one.isOurs())
+                .forEach(one -> records.noteNotTakenOut(one.deregistration().key()));
+        targets.forEach(one -> out.replace(one.deregistration().key(), one));
+        record(targets);
+    }
+
     private void record(List<ChangedMember> targets) {
         update(targets, record -> record.deregisteredAt(clock.time().instant()));
     }
@@ -84,6 +107,11 @@ final class RegistrationChange {
         record(targets);
         update(traffic.awaitDrained(deregistered), Deregistration::drained);
         traffic.throwFailures();
+        if (targets.size() > 1) {
+            // The first drain may have ended minutes before the last.
+            traffic.confirmDrained(latest(targets));
+            traffic.throwFailures();
+        }
     }
 
     /** The block must not run after a failed drain. A member that an earlier run left out is not registered then. */
@@ -104,7 +132,7 @@ final class RegistrationChange {
                 List<ChangedMember> serving = latest(targets).stream()
                         .filter(one -> one.isOurs() && one.origin() != Origin.LEFT_OUT)
                         .toList();
-                giveBack(serving);
+                giveBack(serving, traffic::stateOf);
                 outcome += serving.isEmpty() ? "" : ", and the members were put back";
             } catch (RollcallException e) {
                 outcome += "; " + e.getMessage();
@@ -122,9 +150,20 @@ final class RegistrationChange {
         }
     }
 
-    private void giveBack(List<ChangedMember> targets) {
-        targets.stream().filter(one -> !one.isOurs()).forEach(one -> one.log()
-                .warn("stays out, because it was already draining", "member", one.member()));
+    /** A member that somebody else took out is never registered. If it has returned meanwhile, its health is still awaited. */
+    private void giveBack(List<ChangedMember> targets, Function<ChangedMember, TrafficState> read) {
+        List<ChangedMember> returned = new ArrayList<>();
+        for (ChangedMember one : targets) {
+            boolean isRegistered = read.apply(one).isRegistered();
+            if (one.isOurs()) {
+                continue;
+            }
+            if (isRegistered && one.deregistration().wasHealthy()) {
+                returned.add(one);
+            } else if (!isRegistered) {
+                one.log().warn("stays out, because it was deregistered or already draining", "member", one.member());
+            }
+        }
         update(
                 targets.stream()
                         .filter(one -> out.containsKey(one.deregistration().key()))
@@ -132,10 +171,17 @@ final class RegistrationChange {
                 Deregistration::returning);
         List<ChangedMember> registered =
                 traffic.register(targets.stream().filter(ChangedMember::isOurs).toList());
-        traffic.awaitBack(registered, exit::isExiting).forEach((one, isConfirmed) -> {
+        List<ChangedMember> awaited =
+                Stream.concat(registered.stream(), returned.stream()).toList();
+        traffic.awaitBack(awaited, exit::isExiting).forEach((one, isConfirmed) -> {
             if (isConfirmed) {
                 records.forget(one.deregistration());
             }
+            out.remove(one.deregistration().key());
+        });
+        // A record would make the next run undo the removal.
+        registered.stream().filter(traffic::wasRemovedAgain).forEach(one -> {
+            records.forget(one.deregistration());
             out.remove(one.deregistration().key());
         });
         traffic.throwFailures();

@@ -73,7 +73,11 @@ public final class ScriptLife implements AutoCloseable {
         }
     }
 
-    /** A signal also runs the shutdown hooks, but it does not call {@code Runtime.exit}. */
+    /**
+     * {@code System.exit} finishes a run, and a signal interrupts it. Java does not tell a shutdown hook which of them occurred, so this
+     * looks for a thread inside {@code Runtime.exit}, which a signal does not call. The alternatives do not work: a signal handler
+     * would replace the script's own, and a security manager is not available from JDK 24 on.
+     */
     private void endWithTheProcess() {
         end(Thread.getAllStackTraces().values().stream()
                 .flatMap(Stream::of)

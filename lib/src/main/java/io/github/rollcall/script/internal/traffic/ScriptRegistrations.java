@@ -2,14 +2,11 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
-import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.traffic.Balancers.Row;
-import io.github.rollcall.script.internal.traffic.ChangedMember.Origin;
-import io.github.rollcall.script.internal.traffic.Deregistration.Intent;
 import io.github.rollcall.script.internal.traffic.Deregistration.Owner;
+import io.github.rollcall.script.internal.traffic.MemberLookup.Call;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
@@ -18,14 +15,11 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Retry;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,6 +37,7 @@ public final class ScriptRegistrations {
     private final ScriptClock clock;
     private final ScriptLife life = ScriptLife.current();
     private final DeregistrationRecords records;
+    private final MemberLookup lookup;
 
     /**
      * Creates the state of one run of a script, without making a request.
@@ -53,6 +48,7 @@ public final class ScriptRegistrations {
         this.balancers = new Balancers(aws, hosts);
         this.clock = clock;
         this.records = new DeregistrationRecords(() -> state.resolve(aws.region()), hosts, clock.time(), life);
+        this.lookup = new MemberLookup(balancers, records);
     }
 
     /** Returns the members that an earlier run left out, followed by the other members. */
@@ -158,30 +154,47 @@ public final class ScriptRegistrations {
     public void takeOut(List<Registration> members, Duration timeout) {
         Traffic traffic = new Traffic(clock, timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
+        if (members.isEmpty() && leftOut.isEmpty()) {
+            sayNothingWasDone(members, "nothing was taken out");
+        }
+        List<ChangedMember> targets = lookup.targets(members, leftOut, Call.TAKE_OUT, traffic);
         if (members instanceof SearchResult found) {
-            if (found.isEmpty() && leftOut.isEmpty()) {
-                LOG.warn(nowhere(found.owner()).getMessage() + ", so nothing was taken out");
-            }
-            // These records are from before the instance last served, and must not be put back with the new ones.
+            Set<String> kept = Stream.concat(leftOut.stream(), targets.stream().map(ChangedMember::deregistration))
+                    .map(Deregistration::key)
+                    .collect(Collectors.toSet());
+            // The other records are from before the instance last served, and must not be put back with the new ones.
             records.recordedFor(found.owner()).stream()
-                    .filter(old -> !old.isTemporary() && !leftOut.contains(old) && records.isAbandoned(old))
+                    .filter(old -> !old.isTemporary() && !kept.contains(old.key()) && records.isAbandoned(old))
                     .forEach(records::forget);
         }
-        new RegistrationChange(clock, records, traffic).takeOut(targets(members, leftOut, Call.TAKE_OUT, traffic));
+        new RegistrationChange(clock, records, traffic).takeOut(targets);
+    }
+
+    /** An empty list is normal, as that of the unhealthy members on a healthy day. An empty search may be a mistyped ID. */
+    private void sayNothingWasDone(List<Registration> members, String outcome) {
+        if (members instanceof SearchResult found) {
+            LOG.warn(nowhere(found.owner()).getMessage() + ", so " + outcome);
+        } else {
+            LOG.info("the list of registrations is empty, so " + outcome);
+        }
     }
 
     /** Registers the members and waits for their return. */
     public void putBack(List<Registration> members, Duration timeout) {
         Traffic traffic = new Traffic(clock, timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
-        new RegistrationChange(clock, records, traffic).putBack(targets(members, leftOut, Call.PUT_BACK, traffic));
+        if (members.isEmpty() && leftOut.isEmpty()) {
+            sayNothingWasDone(members, "nothing was put back");
+        }
+        new RegistrationChange(clock, records, traffic)
+                .putBack(lookup.targets(members, leftOut, Call.PUT_BACK, traffic));
     }
 
     /** Puts back every recorded registration of an instance or address. */
     public void putBack(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
         Traffic traffic = new Traffic(clock, timeout);
-        List<ChangedMember> targets = targets(List.of(), records.recordedFor(owner), Call.PUT_BACK, traffic);
+        List<ChangedMember> targets = lookup.targets(List.of(), records.recordedFor(owner), Call.PUT_BACK, traffic);
         if (targets.isEmpty()) {
             traffic.throwFailures();
             SearchResult found = search(owner, traffic.retry());
@@ -218,17 +231,60 @@ public final class ScriptRegistrations {
         List<Deregistration> leftOut = members instanceof SearchResult found
                 ? found.leftOut().stream().filter(Deregistration::isTemporary).toList()
                 : List.of();
-        List<ChangedMember> targets = targets(members, leftOut, Call.WHILE_OUT, traffic);
+        List<ChangedMember> targets = lookup.targets(members, leftOut, Call.WHILE_OUT, traffic);
         traffic.throwFailures();
         if (targets.isEmpty()) {
-            throw members instanceof SearchResult found
-                    ? nowhere(found.owner())
-                    : new RollcallException(
-                            ExitCode.CONFIG, "the list of registrations is empty, so the block did not run");
+            if (members instanceof SearchResult found) {
+                throw nowhere(found.owner());
+            }
+            sayNothingWasDone(members, "the block did not run");
+            return;
         }
         try (MemberLocks claims = new MemberLocks(records.folder())) {
             claim(claims, targets);
             new RegistrationChange(clock, records, traffic).whileOut(targets, block);
+        }
+    }
+
+    /** Runs the block of a job, so that {@link #checkLeftOutBy} can find the members that it takes out. */
+    public static void inJob(String job, Runnable block) {
+        DeregistrationRecords.inJob(job, block);
+    }
+
+    /**
+     * Fails if an earlier run of a job has left a member out. It only warns if another script has left this instance out. It makes
+     * no request unless such a record exists.
+     *
+     * @param self the ID of this instance
+     */
+    public void checkLeftOutBy(String job, String self) {
+        List<String> problems = new ArrayList<>();
+        for (Deregistration record : records.overdue()) {
+            boolean isOfJob = record.job().equals(job);
+            if ((isOfJob || record.belongsTo(new Owner(self, ""))) && isStillOut(record)) {
+                if (isOfJob) {
+                    problems.add("an earlier run left " + record + " out of service; " + record.remedy());
+                } else {
+                    Log.of(record.balancer())
+                            .warn("a script left this instance out; " + record.remedy(), "member", record.member());
+                }
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new RollcallException(
+                    ExitCode.TEMPORARY, "the job " + job + " cannot run here now, and " + String.join("; ", problems));
+        }
+    }
+
+    /** A member whose load balancer cannot be read counts as out, unless the load balancer was deleted. */
+    private boolean isStillOut(Deregistration record) {
+        try {
+            Place place = balancers.named(record.balancer());
+            return place.key().equals(record.place())
+                    && records.isStillOut(record, place.balancer().health());
+        } catch (RollcallException e) {
+            Log.of(record.balancer()).trace(e);
+            return !AwsErrors.isNotFound(e);
         }
     }
 
@@ -253,77 +309,5 @@ public final class ScriptRegistrations {
                         ExitCode.TEMPORARY, one + " is being handled by a script that is still running");
             }
         }
-    }
-
-    private enum Call {
-        TAKE_OUT,
-        PUT_BACK,
-        WHILE_OUT
-    }
-
-    /** Looks up the load balancers. A lookup that fails is left to {@code traffic}, and its members are omitted. */
-    private List<ChangedMember> targets(
-            List<Registration> members, List<Deregistration> leftOut, Call call, Traffic traffic) {
-        Set<String> given = members.stream().map(Registration::balancer).collect(Collectors.toSet());
-        List<String> names = Stream.concat(
-                        members.stream().map(Registration::balancer),
-                        leftOut.stream().map(Deregistration::balancer))
-                .distinct()
-                .toList();
-        Map<String, Place> places = new HashMap<>();
-        traffic.forEach(names, name -> name + " cannot be looked up", name -> {
-            try {
-                places.put(name, balancers.named(name));
-            } catch (RollcallException e) {
-                if (given.contains(name) || !AwsErrors.isNotFound(e)) {
-                    throw e;
-                }
-                Log.of(name).warn("no longer exists, so the member that was left out of it is ignored");
-            }
-        });
-        Map<String, ChangedMember> targets = new LinkedHashMap<>();
-        Optional<Owner> owner = members instanceof SearchResult found ? Optional.of(found.owner()) : Optional.empty();
-        for (Registration member : members) {
-            Place place = places.get(member.balancer());
-            if (place != null) {
-                ChangedMember target = target(place, member, owner, call);
-                targets.putIfAbsent(target.deregistration().key(), target);
-            }
-        }
-        for (Deregistration record : leftOut) {
-            Place place = places.get(record.balancer());
-            // A target group with another ARN has been replaced, or belongs to another account.
-            if (place != null && place.key().equals(record.place())) {
-                targets.putIfAbsent(record.key(), new ChangedMember(place, record.with(intent(call)), Origin.LEFT_OUT));
-            }
-        }
-        return List.copyOf(targets.values());
-    }
-
-    private ChangedMember target(Place place, Registration given, Optional<Owner> owner, Call call) {
-        Member member = place.member(given.id(), given.port());
-        boolean isOut = given.state() == State.DRAINING || given.state() == State.ABSENT;
-        // whileOut must not undo a takeOut, such as that of drain-node.
-        Optional<Deregistration> recorded = records.find(Deregistration.key(place.key(), member))
-                .filter(record -> record.isTemporary() || call != Call.WHILE_OUT);
-        Deregistration record = new Deregistration(
-                place.name(),
-                place.key(),
-                member,
-                owner.or(() -> recorded.map(Deregistration::owner)).orElseGet(() -> new Owner(member.id(), "")),
-                intent(call),
-                given.isHealthy() || recorded.filter(Deregistration::wasHealthy).isPresent(),
-                recorded.filter(Deregistration::isDrained).isPresent(),
-                recorded.filter(Deregistration::isReturning).isPresent(),
-                recorded.map(Deregistration::since).orElse(Instant.EPOCH),
-                "");
-        if (recorded.isPresent()) {
-            return new ChangedMember(place, record, isOut ? Origin.LEFT_OUT : Origin.RECORDED);
-        }
-        return new ChangedMember(place, record, given.state() == State.DRAINING ? Origin.LEAVING : Origin.UNRECORDED);
-    }
-
-    private static Intent intent(Call call) {
-        return call == Call.TAKE_OUT ? Intent.INDEFINITE : Intent.TEMPORARY;
     }
 }

@@ -8,6 +8,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The result of a search for an instance or an address. A script sees only what AWS has listed. If the script passes this
  * list on unchanged, the registrations that an earlier run left out are included in the change.
+ *
+ * <p>A copy of this list loses that state. A plain list cannot replace it, because scripts depend on two differences. An empty result
+ * makes {@code whileOut} fail, whereas any other empty list is skipped. A second run of {@code takeOut} and {@code putBack} gets an empty
+ * result, and must still put the instance back.
  */
 @NullMarked
 final class SearchResult extends AbstractList<Registration> {

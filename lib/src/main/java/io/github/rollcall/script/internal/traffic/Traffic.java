@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
@@ -15,6 +16,7 @@ import io.github.rollcall.tool.internal.Retry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,12 @@ final class Traffic {
     private final ScriptClock clock;
     private final Duration timeout;
     private final List<RollcallException> failures = new ArrayList<>();
+
+    /** Holds the keys of the members whose drain is known to be over. AWS does not ignore their registration. */
+    private final Set<String> pastTheirDrain = new HashSet<>();
+
+    /** Holds the keys of the members that were last seen deregistered, although this call had registered them. */
+    private final Set<String> removedAgain = new HashSet<>();
 
     Traffic(ScriptClock clock, Duration timeout) {
         this.clock = clock;
@@ -108,18 +116,40 @@ final class Traffic {
         return List.copyOf(reached.keySet());
     }
 
-    /** Records a failure for each member that has been registered again since its drain. */
-    void confirmStillOut(List<ChangedMember> targets) {
-        Duration limit = Collections.max(List.of(timeout, TrafficRule.VISIBLE_WITHIN.multipliedBy(2)));
-        await(targets, Cause.DEREGISTRATION, "still out", state -> state != TrafficState.UNKNOWN, limit)
-                .forEach((one, state) -> {
-                    if (state.isRegistered()) {
-                        fail(
-                                ExitCode.TEMPORARY,
-                                one + " was registered again during the block, and may have received traffic; "
-                                        + REGISTERED_AGAIN);
-                    }
-                });
+    /** Looks again at members that were drained, and waits if one has been registered since. */
+    void confirmDrained(List<ChangedMember> targets) {
+        await(targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
+    }
+
+    /** Reads a member before its registration. A failed request is not repeated, because that would delay the return. */
+    TrafficState stateOf(ChangedMember target) {
+        try {
+            MemberHealth health = target.place().balancer().health(target.member());
+            noteIfPastItsDrain(target, health);
+            return TrafficRule.judge(new TrafficRule.Reading.Listed(health), Set.of(TrafficRule.Premise.DEREGISTERED));
+        } catch (RollcallException e) {
+            target.log().trace(e);
+            return TrafficState.UNKNOWN;
+        }
+    }
+
+    /** Other states prove nothing, because a lagging response can show them during a drain. */
+    private void noteIfPastItsDrain(ChangedMember target, MemberHealth health) {
+        if ((health.state() == State.ABSENT || health.state() == State.INITIAL) && !isJustDeregistered(target)) {
+            pastTheirDrain.add(target.deregistration().key());
+        }
+    }
+
+    /** Right after an unfinished drain, AWS can still report the health from before the deregistration. */
+    private boolean isJustDeregistered(ChangedMember target) {
+        Deregistration record = target.deregistration();
+        Duration age = Duration.between(record.since(), clock.time().instant());
+        return !record.isDrained() && age.abs().compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
+    }
+
+    /** Returns true if somebody else deregistered the member while {@link #awaitBack} waited for it. */
+    boolean wasRemovedAgain(ChangedMember target) {
+        return removedAgain.contains(target.deregistration().key());
     }
 
     /**
@@ -180,7 +210,10 @@ final class Traffic {
                         ExitCode.TEMPORARY,
                         one + " is not " + goal + " in time ("
                                 + late.reason().replace(one.member() + " is ", "") + ")"
-                                + (isRegisteredAgain ? "; " + REGISTERED_AGAIN : ""));
+                                + (isRegisteredAgain ? "; " + REGISTERED_AGAIN : "")
+                                + (wasRemovedAgain(one)
+                                        ? "; another client has deregistered it, so it stays out"
+                                        : ""));
             } else if (results.get(i) instanceof WaitResult.Failed failed) {
                 fail(
                         failed.cause().exit(),
@@ -232,9 +265,13 @@ final class Traffic {
         }
     }
 
-    /** Reads a member after its registration. AWS ignores the registration of a draining address, so it is repeated. */
+    /**
+     * Reads a member after its registration. AWS ignores the registration of a draining address, so it is repeated after the drain. A
+     * later removal is somebody else's, and is not undone.
+     */
     private final class Returning implements HealthSource {
         private final ChangedMember target;
+        private long registeredAt = clock.time().nanoTime();
 
         Returning(ChangedMember target) {
             this.target = target;
@@ -242,21 +279,26 @@ final class Traffic {
 
         @Override
         public Optional<List<MemberHealth>> read() {
+            String key = target.deregistration().key();
+            boolean mayBeIgnored = target.isOurs() && !pastTheirDrain.contains(key);
+            boolean isVisible = clock.time().since(registeredAt).compareTo(TrafficRule.VISIBLE_WITHIN) >= 0;
             MemberHealth health = target.place().balancer().health(target.member());
-            if (health.state() == MemberHealth.State.ABSENT) {
+            if (mayBeIgnored && health.state() == State.ABSENT) {
                 target.place().balancer().register(List.of(target.member()));
+                registeredAt = clock.time().nanoTime();
             }
+            if (!mayBeIgnored && isVisible && ChangedMember.isOut(health.state())) {
+                removedAgain.add(key);
+            } else {
+                removedAgain.remove(key);
+            }
+            noteIfPastItsDrain(target, health);
             return Optional.of(List.of(health));
         }
 
-        /** Right after an unfinished drain, AWS can still report the health from before the deregistration. */
         @Override
         public Set<TrafficRule.Premise> premises() {
-            Deregistration record = target.deregistration();
-            Duration age = Duration.between(record.since(), clock.time().instant());
-            return !record.isDrained() && age.abs().compareTo(TrafficRule.VISIBLE_WITHIN) < 0
-                    ? Set.of(TrafficRule.Premise.RECENT_DEREGISTRATION)
-                    : Set.of();
+            return isJustDeregistered(target) ? Set.of(TrafficRule.Premise.RECENT_DEREGISTRATION) : Set.of();
         }
     }
 }

@@ -1,0 +1,87 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs scripts that worked with 0.4.0, with that release and with this checkout. */
+@Tag(Tier.SLOW)
+class EarlierScriptsTest {
+    private static final List<String> MEMBERS = List.of("10.0.0.1", "10.0.0.2");
+
+    @TempDir
+    private Path folder;
+
+    private ToolRunner shell(boolean isRelease, StrictAws aws, String script) throws IOException {
+        return (isRelease ? Release.V0_4_0.tool("Shell") : ToolRunner.withoutJbang("Shell"))
+                .aws(aws.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .args(Files.writeString(folder.resolve("script.jsh"), script).toString(), folder.toString());
+    }
+
+    private static Balancer api(StrictAws aws) {
+        return aws.withoutLimits()
+                .ipTargetGroup("api")
+                .with(MEMBERS.toArray(String[]::new))
+                .deregistrationDelay(Duration.ZERO)
+                .healthyAfter(Duration.ZERO);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRollingRestartGoesOnIfEachServiceRegistersItself(boolean isRelease) throws IOException {
+        String script =
+                """
+                for (var member : rc.members("tg/api")) rc.whileOut(List.of(member), Duration.ofMinutes(1), () -> {
+                    System.err.println("restarting " + member.id());
+                    while (!Files.exists(Path.of(args[0], member.id()))) Thread.sleep(20);
+                });
+                """;
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer api = api(aws);
+            try (ToolRunner.Run run = shell(isRelease, aws, script).start()) {
+                for (String id : MEMBERS) {
+                    run.says("restarting " + id);
+                    api.register(new Member(id, null));
+                    Files.createFile(folder.resolve(id));
+                }
+
+                assertThat(run.exit()).as("%s", run).isZero();
+                assertThat(api.registered()).hasSize(2);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepairOfTheUnhealthyMembersSucceedsOnAHealthyDay(boolean isRelease) throws IOException {
+        String script =
+                """
+                rc.whileOut(rc.unhealthy("tg/api"), Duration.ofMinutes(1), () -> {});
+                System.out.println("done");
+                """;
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            api(aws);
+
+            ToolRunner.Run run = shell(isRelease, aws, script).run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.out()).isEqualTo("done\n");
+            assertThat(aws.calls("DeregisterTargets")).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.Balancer.State;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.script.SimulatedScripts.Result;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Rolls three instances while a second actor makes one ordinary change, after each request and in each block in turn. The short form
+ * tries a sample of the steps, which is the same in every run.
+ */
+class ScriptsWithASecondActorTest {
+    private static final List<String> INSTANCES = List.of("i-1", "i-2", "i-3");
+    private static final Member CHANGED = new Member("i-2", 8080);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration LONGEST_LAG = Duration.ofSeconds(2);
+
+    /** No script can notice a change that is more recent than the lag of its last read. */
+    private static final Duration UNNOTICED = LONGEST_LAG.plusSeconds(1);
+
+    enum Roll {
+        /** Lists the members once, as {@code roll-target-group.java} does. */
+        WHILE_OUT,
+        /** Lists the members once, and passes each to {@code takeOut} and {@code putBack}. */
+        THREE_CALLS,
+        /** Searches for each instance, and takes it out of both load balancers. */
+        BY_INSTANCE;
+
+        void run(ScriptRegistrations rc, Consumer<String> patch) {
+            for (Registration member : rc.members("tg/api")) {
+                switch (this) {
+                    case WHILE_OUT -> rc.whileOut(List.of(member), TIMEOUT, () -> patch.accept(member.id()));
+                    case BY_INSTANCE -> rc.whileOut(member.id(), TIMEOUT, () -> patch.accept(member.id()));
+                    case THREE_CALLS -> {
+                        rc.takeOut(List.of(member), TIMEOUT);
+                        patch.accept(member.id());
+                        rc.putBack(List.of(member), TIMEOUT);
+                    }
+                }
+            }
+        }
+    }
+
+    enum Change {
+        DEREGISTER,
+        REGISTER,
+        /** The member is draining when the roll starts, and is registered again. */
+        REGISTER_A_DRAINING_MEMBER,
+        FAIL_THE_OTHER_MEMBERS,
+        DELETE_THE_TARGET_GROUP
+    }
+
+    @TempDir
+    private Path folder;
+
+    static Stream<Arguments> scenes() {
+        return Stream.of(Roll.values())
+                .flatMap(roll -> Stream.of(Change.values()).map(change -> Arguments.of(roll, change)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("scenes")
+    void theGuaranteesHoldWheneverTheChangeIsMade(Roll roll, Change change) {
+        int step = 1;
+        while (play(roll, change, step)) {
+            step += Tier.size(roll == Roll.BY_INSTANCE ? 23 : 11, 1);
+        }
+        assertThat(step).isGreaterThan(20);
+    }
+
+    /** Returns false if the roll has fewer steps. The step is also the seed of the lag and the jitter. */
+    private boolean play(Roll roll, Change change, int step) {
+        try (SimulatedScripts world = new SimulatedScripts(folder.resolve("step" + step), step)) {
+            Fleet fleet = new Fleet(world, roll, change, step);
+
+            Result first = world.run(rc -> roll.run(rc, fleet::patch));
+
+            String scene = "step " + step + ", first run: " + first;
+            fleet.assertOutcome(first, scene);
+            if (first.exit() != 0 && !fleet.isDeleted) {
+                INSTANCES.forEach(fleet.api::passHealthChecks);
+                world.simulation.sleep(TIMEOUT);
+
+                Result second = world.run(rc -> roll.run(rc, fleet::patch));
+
+                String both = scene + ", second run: " + second;
+                assertThat(second.exit()).as(both).isZero();
+                fleet.assertOutcome(second, both);
+            }
+            return fleet.steps >= step;
+        }
+    }
+
+    /** Makes the change, and checks the guarantees after every request. The target group drains sooner than the load balancer. */
+    private static final class Fleet {
+        private final SimulatedScripts world;
+        private final Roll roll;
+        private final Change change;
+        private final int changeStep;
+        private final Balancer api;
+        private final Balancer web;
+        private final Map<String, State> lastStates = new HashMap<>();
+        private final Set<String> patched = new HashSet<>();
+        private final List<String> violations = new ArrayList<>();
+        private Duration changedAt = Duration.ofDays(-1);
+        private boolean mustStayOut;
+        private boolean mayBeOut;
+        private boolean isDeleted;
+        private boolean isNewSinceTheSearch;
+        private int steps;
+
+        Fleet(SimulatedScripts world, Roll roll, Change change, int changeStep) {
+            this.world = world;
+            this.roll = roll;
+            this.change = change;
+            this.changeStep = changeStep;
+            StrictAws aws = world.aws.withoutLimits().lag(Duration.ZERO, LONGEST_LAG);
+            api = aws.targetGroup("api").with("i-1", "i-2", "i-3").deregistrationDelay(Duration.ofSeconds(20));
+            web = aws.classic("web").with("i-1", "i-2", "i-3").deregistrationDelay(Duration.ofSeconds(40));
+            if (change == Change.REGISTER_A_DRAINING_MEMBER) {
+                api.deregister(CHANGED);
+                mustStayOut = true;
+                world.simulation.sleep(UNNOTICED);
+            }
+            noteStates();
+            Thread script = Thread.currentThread();
+            aws.afterEachCall(call -> {
+                // The search has threads of its own, whose order is not fixed.
+                if (Thread.currentThread().equals(script)) {
+                    check(call);
+                    step();
+                }
+            });
+        }
+
+        private void noteStates() {
+            INSTANCES.forEach(id -> lastStates.put(id, api.state(id)));
+        }
+
+        private boolean isChangeUnnoticed() {
+            return world.aws.elapsed().minus(changedAt).compareTo(UNNOTICED) <= 0;
+        }
+
+        private void check(StrictAws.Call call) {
+            if (call.operation().equals("DeregisterTargets")) {
+                if (call.request().toString().contains(CHANGED.id()) && isChangeUnnoticed()) {
+                    mustStayOut = false;
+                    mayBeOut = true;
+                }
+                if (roll != Roll.THREE_CALLS
+                        && !isChangeUnnoticed()
+                        && lastStates.containsValue(State.HEALTHY)
+                        && INSTANCES.stream().noneMatch(id -> api.state(id) == State.HEALTHY)) {
+                    violations.add("the last healthy member was deregistered at " + call.time());
+                }
+            }
+            if (mustStayOut && api.state(CHANGED).isRegistered()) {
+                violations.add("the removal of " + CHANGED + " was undone at " + call.time());
+                mustStayOut = false;
+            }
+        }
+
+        private void step() {
+            if (++steps == changeStep) {
+                changedAt = world.aws.elapsed();
+                switch (change) {
+                    case DEREGISTER -> {
+                        mustStayOut = api.state(CHANGED).isRegistered();
+                        api.deregister(CHANGED);
+                    }
+                    case REGISTER, REGISTER_A_DRAINING_MEMBER -> {
+                        mustStayOut = false;
+                        // whileOut searches only once, so it misses a load balancer that the instance joins afterwards.
+                        isNewSinceTheSearch = roll == Roll.BY_INSTANCE
+                                && change == Change.REGISTER_A_DRAINING_MEMBER
+                                && !patched.isEmpty();
+                        api.register(CHANGED);
+                    }
+                    case FAIL_THE_OTHER_MEMBERS -> api.failHealthChecks("i-1").failHealthChecks("i-3");
+                    case DELETE_THE_TARGET_GROUP -> {
+                        world.aws.delete(api);
+                        isDeleted = true;
+                    }
+                }
+            }
+            noteStates();
+        }
+
+        void patch(String id) {
+            boolean isOutOfApi = api.state(id) == State.ABSENT
+                    || isDeleted
+                    || isChangeUnnoticed()
+                    || (isNewSinceTheSearch && id.equals(CHANGED.id()));
+            if (!isOutOfApi || (roll == Roll.BY_INSTANCE && web.state(id) != State.ABSENT)) {
+                violations.add("the block started while " + id + " was not drained");
+            }
+            patched.add(id);
+            step();
+            world.simulation.sleep(Duration.ofSeconds(30));
+        }
+
+        void assertOutcome(Result run, String scene) {
+            assertThat(violations).as(scene).isEmpty();
+            if (steps < changeStep) {
+                assertThat(run.exit()).as(scene).isZero();
+            }
+            for (String id : INSTANCES) {
+                boolean isExcused = isDeleted || (id.equals(CHANGED.id()) && (mustStayOut || mayBeOut));
+                boolean isBack = web.state(id).isRegistered()
+                        && (isExcused || api.state(id).isRegistered());
+                if (run.exit() == 0) {
+                    assertThat(isBack).as("%s is back; %s", id, scene).isTrue();
+                    assertThat(isExcused || patched.contains(id))
+                            .as("%s is patched; %s", id, scene)
+                            .isTrue();
+                } else if (!isBack) {
+                    assertThat(run.err()).as(scene).contains("rc.putBack(\"" + id + "\")");
+                }
+            }
+        }
+    }
+}
