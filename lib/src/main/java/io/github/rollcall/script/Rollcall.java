@@ -10,6 +10,7 @@ import io.github.rollcall.script.internal.Keys;
 import io.github.rollcall.script.internal.Notices;
 import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.script.internal.traffic.BalancerName;
+import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
@@ -67,7 +68,7 @@ public final class Rollcall implements AutoCloseable {
      * RollcallException} ends the process with one log line and the exception's exit code.
      *
      * @param options the tools' options for AWS, etcd and this instance, such as {@code "--region", "eu-west-1"}, and
-     *     {@code --config-path} and {@code --store}
+     *     {@code --config-path}, {@code --store} and {@code --literal-prefix}
      */
     public static Rollcall open(String... options) {
         Log.configure(Log.Format.text, Level.INFO);
@@ -145,7 +146,7 @@ public final class Rollcall implements AutoCloseable {
 
     /**
      * Registers members, and waits until those that were healthy are in service. Members that were draining stay out, unless a
-     * script took them out.
+     * script took them out. So do members that somebody else had deregistered before this run's {@code takeOut}.
      *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
@@ -179,19 +180,20 @@ public final class Rollcall implements AutoCloseable {
      * @see #whileOut(List, Duration, Block)
      */
     public void whileOut(String instance, Duration timeout, Block block) {
-        clients.registrations().whileOut(instance, timeout, () -> Commands.run(block));
+        clients.registrations().whileOut(instance, timeout, unchecked(block));
     }
 
     /**
      * Takes members out, waits for the drain, runs a block, and puts them back. If the drain fails or a signal arrives during it,
-     * the block does not run and the members are registered again. If the block fails, they stay out.
+     * the block does not run and the members are registered again. If the block fails, they stay out. A member that somebody else has
+     * deregistered since it was listed also stays out. If the list is empty, the block does not run.
      *
      * @param timeout the longest time for each step: a request with its retries, the drain, and the return to service
-     * @throws RollcallException with 75 if only unhealthy members would remain, or if a member was registered again during the
-     *     block; with 78 if the list is empty
+     * @throws RollcallException with 75 if only unhealthy members would remain; with 78 if the list is the result of {@link
+     *     #registrations} for an instance that is in no load balancer
      */
     public void whileOut(List<Registration> members, Duration timeout, Block block) {
-        clients.registrations().whileOut(members, timeout, () -> Commands.run(block));
+        clients.registrations().whileOut(members, timeout, unchecked(block));
     }
 
     /**
@@ -230,9 +232,19 @@ public final class Rollcall implements AutoCloseable {
      * @param fleet as in {@link #master}
      * @param slot the length of a slot; slots are aligned in UTC
      * @return true if the block ran, and false if it is not this node's turn
+     * @throws RollcallException with 75 instead of returning false, if the job has left a member out of service on this host
      */
     public boolean onMaster(String fleet, String job, Duration slot, Block block) {
-        return jobs().runOnce(fleet(fleet), options.store(), job, slot, () -> Commands.run(block));
+        boolean hasRun = jobs().runOnce(
+                        fleet(fleet),
+                        options.store(),
+                        job,
+                        slot,
+                        () -> ScriptRegistrations.inJob(job, unchecked(block)));
+        if (!hasRun) {
+            clients.registrations().checkLeftOutBy(job, self());
+        }
+        return hasRun;
     }
 
     /** Returns clustercron's jobs that are failed, lost or overdue, sorted by name. */
@@ -296,12 +308,19 @@ public final class Rollcall implements AutoCloseable {
         return "Rollcall " + Tool.version();
     }
 
+    private static Runnable unchecked(Block block) {
+        return () -> Commands.call(() -> {
+            block.run();
+            return true;
+        });
+    }
+
     private String fleet(String name) {
         return BalancerName.ofFleet(name, () -> clients.aws().region());
     }
 
     private ClusterJobs jobs() {
-        return new ClusterJobs(clients::aws, () -> options.identity().instance(), clients::etcd);
+        return new ClusterJobs(clients::aws, () -> options.identity().instance(), clients::etcd, options.s3());
     }
 
     private Keys keyStore() {

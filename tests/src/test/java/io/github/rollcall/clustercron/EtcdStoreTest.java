@@ -2,6 +2,7 @@ package io.github.rollcall.clustercron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
 import io.github.rollcall.clustercron.internal.run.Slot;
@@ -57,7 +58,7 @@ class EtcdStoreTest extends StoreContract {
 
     @Override
     ClusterJobs scripting(String instance) {
-        return new ClusterJobs(this::aws, () -> identity(instance), () -> connection);
+        return new ClusterJobs(this::aws, () -> identity(instance), () -> connection, new S3Options());
     }
 
     @Override

@@ -83,9 +83,13 @@ class S3StoreTest extends StoreContract {
 
     @Override
     ClusterJobs scripting(String instance) {
-        return new ClusterJobs(this::aws, () -> identity(instance), () -> {
-            throw new AssertionError("etcd is not needed");
-        });
+        return new ClusterJobs(
+                this::aws,
+                () -> identity(instance),
+                () -> {
+                    throw new AssertionError("etcd is not needed");
+                },
+                new S3Options());
     }
 
     @Override

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+import software.amazon.awssdk.services.s3.S3Client;
 
 class RollcallTest {
     /** Nothing listens on the discard port. */
@@ -137,6 +138,25 @@ class RollcallTest {
                 assertThat(here.master(name).id()).as(name).contains("i-1");
             }
             assertFails(64, "--region", () -> here.members("alb/eu-west-1/api"));
+        }
+    }
+
+    @Test
+    void theRemedyForAnOddPrefixWorksInAScript() {
+        try (Moto moto = Moto.start();
+                S3Client s3 = moto.client(S3Client.builder())) {
+            s3.createBucket(request -> request.bucket("odd"));
+            String url = "s3://odd/$NAME";
+            String[] options = {
+                "--endpoint-url=" + moto.url(), "--aws-timeout=60s", "--store=" + url, "--literal-prefix"
+            };
+            Rollcall strict = Rollcall.open(NOWHERE, Arrays.copyOf(options, 3));
+            Rollcall literal = Rollcall.open(NOWHERE, options);
+
+            assertFails(64, "--literal-prefix", () -> strict.backups(url));
+            assertFails(64, "--literal-prefix", strict::failedJobs);
+            assertThat(literal.backups(url)).isEmpty();
+            assertThat(literal.failedJobs()).isEmpty();
         }
     }
 

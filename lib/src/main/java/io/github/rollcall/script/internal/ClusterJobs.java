@@ -66,12 +66,15 @@ public final class ClusterJobs {
     private final Supplier<AwsClients> aws;
     private final Supplier<InstanceIdentity> self;
     private final Supplier<EtcdConnection> etcd;
+    private final S3Options s3;
 
     /** Each supplier is called only if it is needed. The connection to etcd is not closed. */
-    public ClusterJobs(Supplier<AwsClients> aws, Supplier<InstanceIdentity> self, Supplier<EtcdConnection> etcd) {
+    public ClusterJobs(
+            Supplier<AwsClients> aws, Supplier<InstanceIdentity> self, Supplier<EtcdConnection> etcd, S3Options s3) {
         this.aws = aws;
         this.self = self;
         this.etcd = etcd;
+        this.s3 = s3;
     }
 
     /**
@@ -168,7 +171,7 @@ public final class ClusterJobs {
         if (name.equals("etcd")) {
             return () -> new EtcdJobStore(etcd.get());
         }
-        S3StoreSettings settings = S3StoreSettings.parse("the store", name, new S3Options());
+        S3StoreSettings settings = S3StoreSettings.parse("the store", name, s3);
         return () -> new S3JobStore(aws.get(), settings, time);
     }
 

@@ -1,10 +1,10 @@
 package io.github.rollcall.script.internal;
 
 import io.github.rollcall.process.ChildProcess;
-import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the commands and the blocks of a script. */
@@ -13,9 +13,9 @@ public final class Commands {
     private Commands() {}
 
     /** Runs a block. A checked exception becomes a {@link RollcallException}, so that a script needs no throws clause. */
-    public static void run(Rollcall.Block block) {
+    public static void call(Callable<?> block) {
         try {
-            block.run();
+            block.call();
         } catch (RuntimeException e) {
             throw e;
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal;
 
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
@@ -25,6 +26,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The options of a script, which are the options that the tools share. */
 @NullMarked
 public final class ScriptOptions extends OptionGroup {
+    private static final String LITERAL_PREFIX = "--literal-prefix";
+
     @Mixin
     private AwsOptions aws = new AwsOptions();
 
@@ -39,6 +42,9 @@ public final class ScriptOptions extends OptionGroup {
 
     @Option(names = "--store")
     private @Nullable String store;
+
+    @Option(names = LITERAL_PREFIX)
+    private boolean isLiteralPrefix;
 
     private ScriptOptions() {}
 
@@ -135,7 +141,14 @@ public final class ScriptOptions extends OptionGroup {
     public BackupOptions backups(String url) {
         BackupOptions backups = new BackupOptions();
         backups.readEnvironment(environment());
-        fill(backups, "--backup-url=" + url);
+        fill(backups, "--backup-url=" + url, LITERAL_PREFIX + "=" + isLiteralPrefix);
         return backups;
+    }
+
+    /** Returns the options of a job store in S3. */
+    public S3Options s3() {
+        S3Options s3 = new S3Options();
+        fill(s3, LITERAL_PREFIX + "=" + isLiteralPrefix);
+        return s3;
     }
 }
