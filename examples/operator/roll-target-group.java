@@ -7,9 +7,11 @@
 //DEPS io.github.rollcall:rollcall-all:0.6.0
 
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
@@ -73,8 +75,24 @@ class RollTargetGroup extends Tool {
         }
         members.stream()
                 .collect(Collectors.groupingBy(Registration::id, LinkedHashMap::new, Collectors.toList()))
-                .forEach((id, ports) -> rc.whileOut(ports, timeout, () -> deploy(rc, id)));
+                .forEach((id, ports) -> {
+                    if (wasRemoved(rc, name, id)) {
+                        Log.of(name).warn("skipped, because it was deregistered during the roll", "member", id);
+                    } else {
+                        rc.whileOut(ports, timeout, () -> deploy(rc, id));
+                    }
+                });
         return ExitCode.OK;
+    }
+
+    private static boolean wasRemoved(Rollcall rc, String name, String id) {
+        try {
+            return rc.members(name).stream().noneMatch(one -> one.id().equals(id) && one.state() != State.DRAINING)
+                    && rc.leftOut(name).stream().noneMatch(one -> one.id().equals(id));
+        } catch (RollcallException e) {
+            // whileOut retries, and does not register a member that somebody else has removed.
+            return false;
+        }
     }
 
     private void deploy(Rollcall rc, String id) {

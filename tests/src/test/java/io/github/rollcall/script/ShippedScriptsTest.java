@@ -1,8 +1,10 @@
 package io.github.rollcall.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
@@ -14,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +84,65 @@ class ShippedScriptsTest {
         assertThat(run.err())
                 .containsSubsequence(": drained member=" + FIRST, ": drained member=" + FIRST, ": registered");
         assertThat(api.registered()).hasSize(3);
+    }
+
+    @Test
+    void aRollSkipsAnInstanceThatSomebodyElseHasRemoved() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND, "10.0.0.3"));
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets")) {
+                api.deregister(new Member(SECOND, 8080));
+            }
+        });
+        Path log = folder.resolve("log");
+
+        InProcess.Run run = operator("roll-target-group.java", "api", "sh", "-c", "echo {} >>" + log)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(api.state(SECOND)).isEqualTo(Balancer.State.ABSENT);
+        assertThat(log).hasContent(FIRST + "\n10.0.0.3");
+        assertThat(run.err()).contains("warning: skipped", "member=" + SECOND);
+    }
+
+    @Test
+    void aMasterThatItsJobLeftOutFailsUntilItIsBack() {
+        Balancer api = instant(aws.targetGroup("api").with("i-1", "i-2"));
+        Duration slot = Duration.ofDays(18_250);
+        try (EtcdServer etcd = EtcdServer.start()) {
+            Supplier<Rollcall> run = () -> Rollcall.open(
+                    Map.of(
+                            "AWS_REGION",
+                            StrictAws.REGION,
+                            "AWS_ACCESS_KEY_ID",
+                            "AKIAROLLCALLTEST",
+                            "AWS_SECRET_ACCESS_KEY",
+                            "test",
+                            "AWS_ENDPOINT_URL",
+                            aws.url().toString(),
+                            "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                            "http://127.0.0.1:9",
+                            "XDG_STATE_HOME",
+                            folder.toString()),
+                    "--endpoints=" + etcd.url(),
+                    "--instance-id=i-1",
+                    "--aws-timeout=60s");
+            try (Rollcall first = run.get();
+                    Rollcall next = run.get()) {
+                Rollcall.Block patch =
+                        () -> first.whileOut(first.members("tg/api").subList(0, 1), slot, () -> first.run("false"));
+                assertThatThrownBy(() -> first.onMaster("tg/api", "patch", slot, patch))
+                        .hasMessageContaining("false exited with 1");
+
+                assertThatThrownBy(() -> next.onMaster("tg/api", "patch", slot, patch))
+                        .hasMessageContainingAll("tg/api i-1:8080", "rc.putBack(\"i-1\")");
+                assertThat(next.onMaster("tg/api", "report", slot, () -> {})).isFalse();
+
+                next.putBack("i-1");
+                assertThat(api.state("i-1")).isEqualTo(Balancer.State.HEALTHY);
+                assertThat(next.onMaster("tg/api", "patch", slot, patch)).isFalse();
+            }
+        }
     }
 
     /** A script to which AWS refuses everything from some step on leaves the same members out as one that is killed there. */

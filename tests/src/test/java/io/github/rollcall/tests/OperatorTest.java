@@ -193,7 +193,7 @@ class OperatorTest {
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
         registerTargets(api, List.of(id));
         try (AwsProxy aws = AwsProxy.before(moto)) {
-            aws.answer("DescribeTargetHealth", 3, AwsProxy.targetHealth(id, 8080, "healthy", "", ""))
+            aws.answer("DescribeTargetHealth", 4, AwsProxy.targetHealth(id, 8080, "healthy", "", ""))
                     .answer(
                             "DescribeTargetHealth",
                             AwsProxy.ALWAYS,
