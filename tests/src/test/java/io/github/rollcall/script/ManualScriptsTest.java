@@ -8,6 +8,8 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +92,14 @@ class ManualScriptsTest {
                 .filteredOn(line -> line.startsWith("// "))
                 .map(line -> line.substring(3))
                 .containsExactly(
-                        "unhealthy.jsh", "patch.jsh", "on-notice.jsh", "hourly.jsh", "replace.jsh", "overview.jsh");
+                        "unhealthy.jsh",
+                        "patch.jsh",
+                        "on-notice.jsh",
+                        "hourly.jsh",
+                        "replace.jsh",
+                        "overview.jsh",
+                        "pair.jsh",
+                        "outage.jsh");
         assertThat(ManualBlocks.blocks("README.md")).isNotEmpty().isSubsetOf(ManualBlocks.blocks("docs/library.md"));
     }
 
@@ -121,6 +130,58 @@ class ManualScriptsTest {
         assertThat(run.err()).containsSubsequence(": deregistered", ": drained", ": registered", ": in service");
         assertThat(log).hasContent("ran " + id);
         assertThat(moto.members(web)).containsExactly(id);
+    }
+
+    /** Returns a target group in which only the first address passes its health checks. */
+    private Balancer pair(StrictAws aws) {
+        variables.put("AWS_ENDPOINT_URL", aws.url().toString());
+        return aws.withoutLimits()
+                .ipTargetGroup("db")
+                .with("10.0.0.1", "10.0.0.2")
+                .failHealthChecks("10.0.0.2")
+                .deregistrationDelay(Duration.ZERO)
+                .healthyAfter(Duration.ZERO);
+    }
+
+    @Test
+    void pairPatchesTheActiveMemberOnlyAfterTheSwitch() throws IOException {
+        Path promoted = command("promote");
+        Path patched = command("patch");
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer db = pair(aws);
+            // The first response after the promotion still shows the old roles.
+            aws.afterEachCall(call -> {
+                if (call.operation().equals("DescribeTargetHealth") && Files.exists(promoted)) {
+                    db.passHealthChecks("10.0.0.2").failHealthChecks("10.0.0.1");
+                }
+            });
+
+            InProcess.Run run =
+                    shell("pair.jsh", "tg/db", "10.0.0.1", "10.0.0.2").run();
+
+            output(run);
+            assertThat(run.err()).doesNotContain("warning");
+            assertThat(promoted).hasContent("ran 10.0.0.2");
+            assertThat(patched).hasContent("ran 10.0.0.1");
+            assertThat(db.registered()).hasSize(2);
+        }
+    }
+
+    @Test
+    void outagePatchesTheLastHealthyMemberWhichPatchRefuses() throws IOException {
+        Path patched = command("patch");
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer db = pair(aws);
+            InProcess.Run refused = shell("patch.jsh", "10.0.0.1").run();
+            assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
+
+            InProcess.Run run = shell("outage.jsh", "10.0.0.1").run();
+
+            output(run);
+            assertThat(run.err()).contains("no healthy member remains");
+            assertThat(patched).hasContent("ran 10.0.0.1");
+            assertThat(db.state("10.0.0.1")).isEqualTo(Balancer.State.HEALTHY);
+        }
     }
 
     @Test
