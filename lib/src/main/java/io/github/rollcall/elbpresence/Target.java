@@ -13,6 +13,7 @@ import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.process.ChangeHistory;
+import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
@@ -99,10 +100,21 @@ final class Target {
                 throw e;
             }
             resolved = null;
+            noteDeleted();
             if (cached == null) {
                 throw wasFound ? e : OtherOption.suggest(e);
             }
             return call(request);
+        }
+    }
+
+    /** A load balancer that does not exist has no members, whatever it reported earlier. */
+    private void noteDeleted() {
+        if (wasFound) {
+            MemberHealth none = new MemberHealth(member, State.ABSENT, "not found", "");
+            long sequence = requests.incrementAndGet();
+            observation.updateAndGet(
+                    last -> last.sequence > sequence ? last : new Observation(sequence, none, last.time));
         }
     }
 
@@ -112,6 +124,11 @@ final class Target {
         member = found.member;
         resolved = found;
         return found;
+    }
+
+    /** Looks the load balancer up if necessary, and returns true if its members are IP addresses. */
+    boolean hasAddresses() {
+        return call(found -> IpAddress.canonical(found.member.id()) != null);
     }
 
     MemberHealth refreshHealth() {

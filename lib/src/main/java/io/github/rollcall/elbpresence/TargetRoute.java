@@ -15,6 +15,7 @@ import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch.Cause;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch.Fallback;
+import io.github.rollcall.loadbalancer.internal.UnsuitableGroup;
 import io.github.rollcall.loadbalancer.internal.WaitResult;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -86,10 +87,16 @@ final class TargetRoute implements Route, Activity {
 
     /** Returns the outcome of a failed deregistration, or nothing if it must be repeated. */
     private Optional<LeaveOutcome> withoutDeregistration(RollcallException error) {
-        if (AwsErrors.isNotFound(error)) {
-            TrafficState state = TrafficRule.judge(new TrafficRule.Reading.Missing(), target.premises());
+        if (AwsErrors.isNotFound(error)
+                && TrafficRule.judge(new TrafficRule.Reading.Missing(), target.premises()) == TrafficState.DRAINED) {
+            return Optional.of(new LeaveOutcome.Drained());
+        }
+        if (cannotHaveInstance(error)) {
+            // A daemon has been logging this error since its start. In a command, the name is probably mistyped.
             return Optional.of(
-                    state == TrafficState.DRAINED ? new LeaveOutcome.Drained() : new LeaveOutcome.Misconfigured(error));
+                    usedBy == UsedBy.DEREGISTER_ONLY
+                            ? new LeaveOutcome.Misconfigured(error)
+                            : new LeaveOutcome.NeverRegistered());
         }
         if (error.isTransient() || target.contact() == Contact.MAY_BE_REGISTERED) {
             return Optional.empty();
@@ -98,6 +105,36 @@ final class TargetRoute implements Route, Activity {
             return Optional.of(new LeaveOutcome.NeverRegistered());
         }
         return error.exit() == ExitCode.CONFIG ? Optional.of(new LeaveOutcome.Misconfigured(error)) : Optional.empty();
+    }
+
+    private static boolean cannotHaveInstance(RollcallException error) {
+        return AwsErrors.isNotFound(error) || UnsuitableGroup.isCauseOf(error);
+    }
+
+    @Override
+    public State recheck(Period period) {
+        // A stopped instance that has counted as drained is not registered again merely because its state is unchanged.
+        Set<Premise> premises = target.health().state() == MemberHealth.State.OUT_OF_SERVICE
+                ? Set.of(Premise.DEREGISTERED, Premise.LAST_DEREGISTRATION)
+                : Set.of(Premise.DEREGISTERED);
+        TrafficState state;
+        try {
+            state = TrafficRule.judge(new TrafficRule.Reading.Listed(target.refreshHealth()), premises);
+        } catch (RollcallException e) {
+            if (cannotHaveInstance(e)) {
+                return State.ABSENT;
+            }
+            throw e;
+        }
+        if (state == TrafficState.DRAINED) {
+            return State.ABSENT;
+        }
+        return state == TrafficState.DRAINING && accepted.isPresent() ? State.DRAINING : State.REGISTERED;
+    }
+
+    @Override
+    public void repeatWithdrawal(Period period) {
+        target.deregister(period);
     }
 
     @Override
@@ -152,6 +189,8 @@ final class TargetRoute implements Route, Activity {
                     && (usedBy == UsedBy.DEREGISTER_ONLY || trigger.isForHook())) {
                 log().trace(last.why());
                 log().error(last.message());
+            } else if (outcome instanceof LeaveOutcome.NeverRegistered && trigger.isUnderNotice()) {
+                log().warn("nothing to deregister: " + last.message());
             } else {
                 log().info("nothing to deregister: " + last.message());
             }

@@ -54,7 +54,16 @@ final class AutoScalingHookApi implements HookApi {
                                     .lifecycleHookName(hook.name())
                                     .lifecycleActionToken(token)));
         }
-        return Duration.ofSeconds(found.heartbeatTimeout() == null ? 0 : found.heartbeatTimeout());
+        return timeoutOf(found);
+    }
+
+    @Override
+    public Duration heartbeatTimeout(Hook hook) {
+        return inGroup(groupName -> timeoutOf(describe(groupName, hook)));
+    }
+
+    private static Duration timeoutOf(LifecycleHook hook) {
+        return Duration.ofSeconds(hook.heartbeatTimeout() == null ? 0 : hook.heartbeatTimeout());
     }
 
     private LifecycleHook describe(String groupName, Hook hook) {
@@ -66,8 +75,7 @@ final class AutoScalingHookApi implements HookApi {
                 continue;
             }
             if (!hook.kind().transition.equals(candidate.lifecycleTransition())) {
-                throw new RollcallException(
-                        ExitCode.CONFIG,
+                throw HookErrors.wrongHook(
                         "the lifecycle hook '" + hook.name() + "' is for " + candidate.lifecycleTransition() + ", but "
                                 + hook.kind().option + " needs a hook for " + hook.kind().transition);
             }
@@ -75,8 +83,7 @@ final class AutoScalingHookApi implements HookApi {
         }
         List<String> names =
                 hooks.stream().map(LifecycleHook::lifecycleHookName).toList();
-        throw new RollcallException(
-                ExitCode.CONFIG,
+        throw HookErrors.wrongHook(
                 "the Auto Scaling group '" + groupName + "' has no lifecycle hook '" + hook.name() + "'"
                         + (names.isEmpty() ? "" : " (it has " + String.join(", ", names) + ")") + "; check "
                         + hook.kind().option);

@@ -17,6 +17,9 @@ interface HookApi {
     /** Checks that the hook exists for the right transition and may be used, and returns its heartbeat timeout. */
     Duration check(Hook hook);
 
+    /** Returns the hook's heartbeat timeout, without testing permissions. */
+    Duration heartbeatTimeout(Hook hook);
+
     /** Returns the instance's actual lifecycle state, such as {@code Terminating:Wait}. */
     String lifecycleState();
 

@@ -1,8 +1,10 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.aws.internal.Polling;
+import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.lifecycle.HookApi.Outcome;
 import io.github.rollcall.lifecycle.HookRules.Action;
+import io.github.rollcall.lifecycle.internal.HookErrors;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
@@ -40,6 +42,11 @@ final class HookClient {
     private @Nullable Checked checked;
     private long nextCheckAt;
     private int inactiveAttempts;
+    private String lastState = "";
+    private boolean isStateDue;
+    private TargetState timeoutReadFor = TargetState.UNKNOWN;
+    private volatile boolean isOtherHookWaiting;
+    private volatile boolean wasChecked;
 
     /** This is the target state for which the hook needs no further call, or null if there is none. */
     private volatile @Nullable TargetState finishedFor;
@@ -81,6 +88,7 @@ final class HookClient {
     private Optional<Duration> act(TargetState target, Action action) {
         if (action == Action.NONE) {
             restartPauses();
+            timeoutReadFor = TargetState.UNKNOWN;
             return Optional.empty();
         }
         try {
@@ -103,6 +111,7 @@ final class HookClient {
         restartPauses();
         if (action == Action.HEARTBEAT) {
             log.debug("heartbeat sent");
+            refreshTimeout(target);
             return Optional.of(shortenedByJitter(heartbeatInterval()));
         }
         log.info("lifecycle hook completed");
@@ -110,9 +119,50 @@ final class HookClient {
         return Optional.empty();
     }
 
+    /** The timeout may have been shortened since the check, so it is read once more when the heartbeats begin. */
+    private void refreshTimeout(TargetState target) {
+        boolean isDue = timeoutReadFor != target && !heartbeatInterval().equals(SHORTEST_HEARTBEAT);
+        timeoutReadFor = target;
+        if (isDue) {
+            try {
+                setTimeout(SingleAttempt.of(() -> api.heartbeatTimeout(hook)));
+            } catch (RollcallException e) {
+                log.debug("cannot read the heartbeat timeout again: " + e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Tests with a heartbeat whether an inactive action has become active. Unlike a completion, that needs no check of the routes.
+     *
+     * @return the time until the next test, or nothing if the action may be active or needs no further call
+     */
+    Optional<Duration> pauseWhileInactive(TargetState target) {
+        try {
+            if (inactiveAttempts > 0 && retries.call(() -> api.heartbeat(hook)) == Outcome.NO_ACTIVE_ACTION) {
+                if (!timeline.since(nextCheckAt).isNegative()) {
+                    checkIfNeeded();
+                }
+                return notActive(target);
+            }
+        } catch (RollcallException e) {
+            log.debug("cannot test whether the lifecycle action is active: " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    /** Makes the next attempts follow quickly and read the state again, because the process is about to exit. */
+    void hurry() {
+        isStateDue = true;
+        untilActive.restart();
+    }
+
     private Optional<Duration> notActive(TargetState target) {
-        if (inactiveAttempts % ATTEMPTS_PER_READ == 0) {
+        isOtherHookWaiting = HookRules.waitsForOtherHook(target, lastState);
+        if (inactiveAttempts % ATTEMPTS_PER_READ == 0 || isStateDue) {
             String actual = api.lifecycleState();
+            lastState = actual;
+            isStateDue = false;
             if (HookRules.isPastWaiting(target, actual)) {
                 log.info("the instance is not waiting for this hook", "state", actual);
                 finishedFor = target;
@@ -128,6 +178,8 @@ final class HookClient {
 
     private void restartPauses() {
         inactiveAttempts = 0;
+        lastState = "";
+        isOtherHookWaiting = false;
         retries.restart();
         untilActive.restart();
     }
@@ -150,6 +202,8 @@ final class HookClient {
             Duration pause = CHECK_RETRIES.delay(checkOutage.failures(), timeline.random());
             nextCheckAt = timeline.nanoTime() + pause.toNanos();
             return Optional.of(pause);
+        } finally {
+            wasChecked = true;
         }
     }
 
@@ -160,9 +214,13 @@ final class HookClient {
      */
     void check() {
         Duration timeout = api.check(hook);
+        setTimeout(timeout);
+        log.info("lifecycle hook found", "heartbeat-timeout", timeout);
+    }
+
+    private void setTimeout(Duration timeout) {
         long seconds = Math.max(SHORTEST_HEARTBEAT.toSeconds(), timeout.toSeconds() / 3);
         checked = new Checked(api.knownGroup(), min(Duration.ofSeconds(seconds), LONGEST_HEARTBEAT));
-        log.info("lifecycle hook found", "heartbeat-timeout", timeout);
     }
 
     private Duration shortenedByJitter(Duration time) {
@@ -181,6 +239,21 @@ final class HookClient {
     boolean isRefused() {
         RollcallException failure = actionOutage.current();
         return failure != null && !failure.isTransient();
+    }
+
+    /** Returns true if the hook was checked at least once, with any result. */
+    boolean wasChecked() {
+        return wasChecked;
+    }
+
+    /** Returns the error of the last check if the group has no such hook for this transition. */
+    Optional<RollcallException> wrongHook() {
+        return Optional.ofNullable(checkOutage.current()).filter(HookErrors::isWrongHook);
+    }
+
+    /** Returns true if the last attempt has shown that the instance waits only for other hooks. */
+    boolean isOtherHookWaiting() {
+        return isOtherHookWaiting;
     }
 
     /** Returns why the last check or call failed, or null if both succeeded. */

@@ -53,6 +53,10 @@ final class HookRules {
      * @param actual the lifecycle state that Auto Scaling reports
      */
     static boolean isPastWaiting(TargetState target, String actual) {
+        if (actual.endsWith(":Retained") && !target.allowsService()) {
+            // A lifecycle policy keeps the instance after its hook was abandoned, until an operator terminates it.
+            return true;
+        }
         if (isTerminating(target)) {
             return PAST_TERMINATION.contains(actual);
         }
@@ -60,6 +64,15 @@ final class HookRules {
             return !BEFORE_REPLACEMENT.contains(actual);
         }
         return (target.isWarmPool() ? IN_WARM_POOL : PAST_LAUNCH).contains(actual);
+    }
+
+    /**
+     * Returns true if a hook without an active action is not needed, because the instance enters the warm pool through another hook.
+     *
+     * @param actual the lifecycle state that Auto Scaling reported before the action was found to be inactive
+     */
+    static boolean waitsForOtherHook(TargetState target, String actual) {
+        return target.isWarmPool() && actual.equals("Warmed:Pending:Wait");
     }
 
     private static boolean isTerminating(TargetState target) {

@@ -128,6 +128,22 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     /**
+     * Lets only a recent report of {@link Progress#OUT} complete the termination hook, because another client can register the instance
+     * again. Call it before {@link #start}, and end with {@link #finish(Duration, Runnable)}.
+     *
+     * @param request runs when the hook is due and the report is older than 2 seconds or than the target lifecycle state. It must be
+     *     quick. The tool must then check that the instance is still out, and call {@link #report} again.
+     */
+    public void requireRecentReport(Runnable request) {
+        hooks.requireRecentReport(request);
+    }
+
+    /** Returns the error if the instance needs a termination hook now, and the last check found that its group lacks the named one. */
+    public Optional<RollcallException> wrongTerminationHook() {
+        return hooks.wrongTerminationHook();
+    }
+
+    /**
      * Sends no more heartbeats until the next {@link #report}, so that the termination hook ends with its own timeout. Use it if
      * an error that cannot pass by itself prevents the instance from leaving.
      */
@@ -178,7 +194,16 @@ public final class Lifecycle implements AutoCloseable {
      * @return false if a hook may still be waiting
      */
     public boolean finish(Duration patience) {
-        boolean areDone = hooks.finish(patience);
+        return finish(patience, () -> {});
+    }
+
+    /**
+     * Finishes as {@link #finish(Duration)} does, for a tool that has called {@link #requireRecentReport}.
+     *
+     * @param reportAgain runs on this thread whenever a new report is required; its time does not count towards the patience
+     */
+    public boolean finish(Duration patience, Runnable reportAgain) {
+        boolean areDone = hooks.finish(patience, reportAgain);
         return notices.close() && areDone;
     }
 

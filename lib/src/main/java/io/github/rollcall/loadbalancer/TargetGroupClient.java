@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.loadbalancer.internal.UnsuitableGroup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
@@ -98,7 +99,9 @@ public final class TargetGroupClient implements LoadBalancer {
         TargetTypeEnum type = group.targetType();
         if (type != TargetTypeEnum.INSTANCE && type != TargetTypeEnum.IP) {
             throw new RollcallException(
-                    ExitCode.CONFIG, "the target type is " + group.targetTypeAsString() + ", not instance or ip");
+                    ExitCode.CONFIG,
+                    "the target type is " + group.targetTypeAsString() + ", not instance or ip",
+                    new UnsuitableGroup());
         }
         return new TargetGroupClient(client, group, port);
     }
@@ -159,7 +162,8 @@ public final class TargetGroupClient implements LoadBalancer {
             throw new RollcallException(
                     ExitCode.CONFIG,
                     "the target group needs an " + (ofIpv6 ? "IPv6" : "IPv4")
-                            + " address, and this instance's address is unknown; specify --private-ip");
+                            + " address, and this instance's address is unknown; specify --private-ip",
+                    instance.privateIp() == null && instance.ipv6() == null ? null : new UnsuitableGroup());
         }
         return new Member(address, port);
     }

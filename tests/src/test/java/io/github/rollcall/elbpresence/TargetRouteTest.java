@@ -10,8 +10,10 @@ import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.SampleTrigger;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.lifecycle.internal.Route;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.ScriptedHealth;
+import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.RollcallException;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupIpAddressTypeEnum;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Tests which outcome elb-presence reports for one target. The scripts are those of {@link ScriptedHealth}. */
 class TargetRouteTest {
@@ -53,7 +58,7 @@ class TargetRouteTest {
             textBlock =
                     """
             # last health, error of the deregistration, outcome
-            none,       missing, Misconfigured
+            none,       missing, NeverRegistered
             IN_SERVICE, missing, Drained
             none,       invalid, Misconfigured
             IN_SERVICE, invalid, retried
@@ -108,6 +113,26 @@ class TargetRouteTest {
         assertThat(time.elapsed().toSeconds()).isBetween(from, to);
         assertThat(route.hadTraffic()).isTrue();
         assertThat(history.newestFirst()).hasSize(expected.equals("Drained") ? 2 : 1);
+    }
+
+    @Test
+    void aGroupForTheOtherAddressFamilyCannotHaveTheInstance() {
+        TargetGroup group = TargetGroup.builder()
+                .targetType(TargetTypeEnum.IP)
+                .ipAddressType(TargetGroupIpAddressTypeEnum.IPV6)
+                .build();
+        Target ipv6 = new Target(
+                "tg/v6",
+                () -> TargetGroupClient.of(null, group, null),
+                () -> new InstanceIdentity("i-1", "10.0.0.1", null, null),
+                history,
+                time.host());
+        TargetRoute ofDaemon = new TargetRoute(ipv6, otherPorts, UsedBy.DAEMON);
+
+        assertThat(ofDaemon.withdraw(period, SampleTrigger.HOOK)).isEqualTo(new LeaveOutcome.NeverRegistered());
+        assertThat(ofDaemon.recheck(period)).isEqualTo(Route.State.ABSENT);
+        assertThat(new TargetRoute(ipv6, otherPorts, UsedBy.DEREGISTER_ONLY).withdraw(period, SampleTrigger.HOOK))
+                .isInstanceOf(LeaveOutcome.Misconfigured.class);
     }
 
     @Test
@@ -175,8 +200,8 @@ class TargetRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DAEMON, STOP, false", "DAEMON, HOOK, true", "DEREGISTER_ONLY, STOP, true"})
-    void anUnknownTargetIsAnErrorForAHookOrACommand(UsedBy usedBy, SampleTrigger trigger, boolean isError) {
+    @CsvSource({"DAEMON, STOP, false", "DAEMON, HOOK, false", "DEREGISTER_ONLY, STOP, true"})
+    void anUnknownTargetIsAnErrorOnlyForACommand(UsedBy usedBy, SampleTrigger trigger, boolean isError) {
         TargetRoute route = route("0:missing", usedBy);
         balancer.change = "missing";
 
@@ -184,5 +209,25 @@ class TargetRouteTest {
 
         assertThat(log).contains("TargetGroupNotFound");
         assertThat(log.contains("error:")).isEqualTo(isError);
+        assertThat(log.contains("warning:")).isEqualTo(trigger == SampleTrigger.HOOK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ABSENT,  ABSENT,     ABSENT",
+        "ABSENT,  missing,    ABSENT",
+        "ABSENT,  DRAINING,   DRAINING",
+        "ABSENT,  INITIAL,    REGISTERED",
+        "ABSENT,  stopped,    REGISTERED",
+        "stopped, stopped,    ABSENT",
+        "stopped, IN_SERVICE, REGISTERED"
+    })
+    void aRecheckComparesTheHealthWithTheEndOfTheDrain(String before, String after, Route.State expected) {
+        TargetRoute route = route("0:" + before + " 60:" + after, UsedBy.DAEMON);
+        route.withdraw(period, SampleTrigger.STOP);
+        assertThat(route.observe(period, TIMEOUT, SampleTrigger.STOP)).isEqualTo(new LeaveOutcome.Drained());
+        time.sleep(TIMEOUT);
+
+        assertThat(route.recheck(period)).isEqualTo(expected);
     }
 }

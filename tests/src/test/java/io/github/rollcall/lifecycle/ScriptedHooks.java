@@ -36,6 +36,11 @@ final class ScriptedHooks implements HookApi {
     }
 
     @Override
+    public Duration heartbeatTimeout(Hook hook) {
+        return check(hook);
+    }
+
+    @Override
     public String lifecycleState() {
         return respond("state", state);
     }

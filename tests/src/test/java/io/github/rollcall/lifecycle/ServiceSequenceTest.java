@@ -105,6 +105,9 @@ class ServiceSequenceTest {
     private final class ScriptedRoute implements Route {
         private final Deque<String> outcomes;
 
+        /** The retries of a misconfigured route are not written to the journal. */
+        private boolean isMisconfigured;
+
         ScriptedRoute(String outcomes) {
             this.outcomes = new ArrayDeque<>(List.of(outcomes.split(" ", -1)));
         }
@@ -123,7 +126,10 @@ class ServiceSequenceTest {
             if (fault.equals("hanging")) {
                 host.await(Duration.ofHours(1));
             }
-            note("withdraw");
+            if (!isMisconfigured) {
+                note("withdraw");
+            }
+            isMisconfigured = outcomes.element().equals("Misconfigured");
             return Set.of("NeverRegistered", "Misconfigured").contains(outcomes.element())
                     ? next()
                     : new LeaveOutcome.Withdrawn();
@@ -293,6 +299,7 @@ class ServiceSequenceTest {
             daemon hook        | terminate@0 stop@40             | Drained                       | withdraw@0 drain@0 hook@15 exit0@40
             daemon hook        | terminate@10 stop@40            | NeverRegistered               | join@0 withdraw@10 hook@10 exit0@40
             daemon hook        | terminate@10 stop@40            | Misconfigured                 | join@0 withdraw@10 exit75@40
+            daemon hook        | terminate@10 stop@40            | Misconfigured NeverRegistered | join@0 withdraw@10 hook@10 exit0@40
             daemon hook        | terminate@10 stop@40            | Drained and Misconfigured     | join@0 withdraw@10 drain@10 withdraw@10 exit75@40
             daemon hook        | terminate@10 stop@40            | RegisteredAgain Drained       | join@0 withdraw@10 drain@10 withdraw@20 drain@20 hook@35 exit0@40
             daemon hook        | terminate@10 stop@60            | RegisteredAgain               | join@0 withdraw@10 drain@10 withdraw@20 drain@20 withdraw@30 drain@30 hook@35 drain@60 exit75@60

@@ -1,6 +1,7 @@
 package io.github.rollcall.lifecycle.internal;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -8,7 +9,22 @@ import org.jspecify.annotations.NullMarked;
 /** Interprets Auto Scaling's errors about lifecycle actions, for a run and for its check. */
 @NullMarked
 public final class HookErrors {
+    /** Marks the errors of {@link #wrongHook}. */
+    private static final class WrongHook extends Exception {
+        private static final long serialVersionUID = 1;
+    }
+
     private HookErrors() {}
+
+    /** Returns the error for a hook that the group does not have, or has for the other transition. */
+    public static RollcallException wrongHook(String message) {
+        return new RollcallException(ExitCode.CONFIG, message, new WrongHook());
+    }
+
+    /** Returns true for the errors of {@link #wrongHook}. */
+    public static boolean isWrongHook(RollcallException error) {
+        return error.getCause() instanceof WrongHook;
+    }
 
     /** Returns true if the request was authorized and matched no waiting action. AWS has no separate error code for this. */
     public static boolean isNoActiveAction(RollcallException error) {

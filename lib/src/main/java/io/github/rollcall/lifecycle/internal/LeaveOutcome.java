@@ -9,7 +9,7 @@ public sealed interface LeaveOutcome {
     /** No request is in progress, and none can arrive. This includes a load balancer that was found and then deleted. */
     record Drained() implements LeaveOutcome {}
 
-    /** A complete observation has shown that there was nothing to leave. */
+    /** There was nothing to leave. For a daemon, this includes a load balancer that does not exist. */
     record NeverRegistered() implements LeaveOutcome {}
 
     /** The withdrawal is accepted, and nothing has waited for the end of the drain. */
@@ -27,6 +27,6 @@ public sealed interface LeaveOutcome {
     /** The instance may still be registered. */
     record Unknown(RollcallException cause) implements LeaveOutcome {}
 
-    /** The instance may still be registered, and only a change of the configuration can reveal where. */
+    /** The instance may still be registered, and only a change of the configuration can reveal where. A daemon retries. */
     record Misconfigured(RollcallException cause) implements LeaveOutcome {}
 }

@@ -1,5 +1,6 @@
 package io.github.rollcall.lifecycle.internal;
 
+import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.lifecycle.Progress;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -9,22 +10,29 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * One departure: withdraw, confirm, drain, linger and report. A stop continues a departure that a notice has started. A
  * notice that arrives during a stop repeats the steps, so that a hook always follows a drain and a linger, in that order.
+ * Another client can undo a departure, so the routes are checked again before a termination hook is completed.
  */
 @NullMarked
 final class LeaveSteps {
     /** A route that gives up at its deadline has this long to log the reason. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
+    /** If a recheck takes longer than this, the hook gets heartbeats again. */
+    private static final Duration QUICK_RECHECK = Duration.ofSeconds(5);
+
     private final LeaveLimits limits;
     private final TriggerTracker triggers;
     private final Period period;
     private final Log log;
     private final List<RouteExit> exits = new CopyOnWriteArrayList<>();
+    private boolean isReportedOut;
+    private boolean isAbandonedHookLogged;
 
     LeaveSteps(LeaveLimits limits, Period period, Log log) {
         this.limits = limits;
@@ -40,16 +48,74 @@ final class LeaveSteps {
      */
     void run(Consumer<Consumer<Route>> routes) {
         routes.accept(this::add);
+        continueSteps();
+    }
+
+    private void continueSteps() {
         boolean areFinished = awaitRoutes();
         while (!period.isOver()) {
             if (areFinished && predatesHook()) {
                 exits.stream().filter(RouteExit::predatesHook).forEach(this::start);
                 areFinished = awaitRoutes();
             } else if (linger(areFinished ? period.orUntil(this::predatesHook) : period)) {
-                report();
+                if (!areFinished || !recheckForHook()) {
+                    report();
+                    return;
+                }
+                areFinished = areRoutesFinished();
+            }
+        }
+    }
+
+    /** Keeps the report up to date until the stop. It confirms the report for a hook, and retries a misconfigured route. */
+    void awaitStop() {
+        Polling retries = Polling.ofReads(period.timeline()::random);
+        while (!period.isOver()) {
+            boolean isMisconfigured = exits.stream().anyMatch(RouteExit::isMisconfigured);
+            period.await(
+                    () -> triggers.isStopping() || triggers.isConfirmationDue(),
+                    isMisconfigured ? retries.nextPause() : Timeline.FOREVER);
+            if (period.isOver() || (triggers.isStopping() && !triggers.isConfirmationDue())) {
+                return;
+            }
+            if (isMisconfigured && recheck(RouteExit::isMisconfigured)) {
+                continueSteps();
+            } else {
+                confirm();
+            }
+            if (triggers.isStopping()) {
                 return;
             }
         }
+    }
+
+    /** Reports the progress again. If a termination hook depends on it, it first checks the routes and leaves them again if necessary. */
+    void confirm() {
+        if (recheckForHook()) {
+            continueSteps();
+        } else {
+            report();
+        }
+    }
+
+    private boolean recheckForHook() {
+        return triggers.isHeld()
+                && exits.stream().noneMatch(RouteExit::isMisconfigured)
+                && recheck(exit -> exit.isOutdated(period));
+    }
+
+    /** Returns true if a route was left again, so that the linger must be repeated. */
+    private boolean recheck(Predicate<RouteExit> which) {
+        List<RouteExit> chosen = exits.stream().filter(which).toList();
+        chosen.forEach(exit -> exit.startRecheck(period, this::wakeIfFinished));
+        if (!period.await(this::areRoutesFinished, QUICK_RECHECK)) {
+            report(Progress.IN_TRANSITION);
+        }
+        if (!awaitRoutes() || chosen.stream().noneMatch(RouteExit::hasDrainedAgain)) {
+            return false;
+        }
+        report(Progress.IN_TRANSITION);
+        return true;
     }
 
     /** Polls a drain again that could not be observed under the notice, because it may have ended before the stop. */
@@ -59,8 +125,11 @@ final class LeaveSteps {
                 .toList();
         if (!failing.isEmpty()) {
             failing.forEach(this::start);
-            awaitRoutes();
-            report();
+            if (awaitRoutes()) {
+                confirm();
+            } else {
+                report();
+            }
         }
     }
 
@@ -80,11 +149,13 @@ final class LeaveSteps {
     }
 
     private void start(RouteExit exit) {
-        exit.start(period, () -> {
-            if (areRoutesFinished()) {
-                period.wakeup().wake();
-            }
-        });
+        exit.start(period, this::wakeIfFinished);
+    }
+
+    private void wakeIfFinished() {
+        if (areRoutesFinished()) {
+            period.wakeup().wake();
+        }
     }
 
     /** The list is read again afterwards, because a route may have added another one just before it finished. */
@@ -134,17 +205,27 @@ final class LeaveSteps {
         List<LeaveOutcome> outcomes = exits.stream().map(RouteExit::outcome).toList();
         boolean isOut = outcomes.stream().allMatch(outcome -> LeavePolicy.isOut(outcome, hasHook))
                 && (!hasHook || (triggers.isUnderNotice() && !predatesHook()));
-        if (isOut && !triggers.isStopping()) {
+        if (isOut && !isReportedOut && !triggers.isStopping()) {
             log.info("out of service until the notice ends");
         }
-        triggers.report(period, isOut ? Progress.OUT : Progress.IN_TRANSITION);
-        if (outcomes.stream().anyMatch(LeaveOutcome.Misconfigured.class::isInstance)) {
-            triggers.stopHeartbeats(period);
-            if (triggers.isHeld()) {
-                log.error(
-                        "cannot confirm that the instance has left; the termination hook is not completed and ends with"
-                                + " its timeout");
-            }
+        if (exits.stream().noneMatch(RouteExit::isMisconfigured)) {
+            report(isOut ? Progress.OUT : Progress.IN_TRANSITION);
+            return;
         }
+        // A report would restart the heartbeats after each retry.
+        if (isReportedOut) {
+            report(Progress.IN_TRANSITION);
+        }
+        triggers.stopHeartbeats(period);
+        if (triggers.isHeld() && !isAbandonedHookLogged) {
+            isAbandonedHookLogged = true;
+            log.error("cannot confirm that the instance has left; the termination hook is not completed and ends with"
+                    + " its timeout");
+        }
+    }
+
+    private void report(Progress progress) {
+        isReportedOut = progress == Progress.OUT;
+        triggers.report(period, progress);
     }
 }

@@ -23,6 +23,13 @@ public interface Route {
         boolean isForHook();
     }
 
+    /** What one request shows about an instance that has left earlier. */
+    enum State {
+        ABSENT,
+        DRAINING,
+        REGISTERED
+    }
+
     /** Returns the log for messages about this route. */
     Log log();
 
@@ -42,6 +49,23 @@ public interface Route {
     default LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
         throw new IllegalStateException("a route that returns Withdrawn must observe its drain");
     }
+
+    /**
+     * Reads once whether the instance is still out. {@link State#DRAINING} leads to {@link #observe}, and
+     * {@link State#REGISTERED} to {@link #withdraw}.
+     *
+     * @throws RollcallException if that cannot be read
+     */
+    default State recheck(Period period) {
+        return State.ABSENT;
+    }
+
+    /**
+     * Repeats the withdrawal without starting a new drain. It replaces a {@link #recheck} that has failed.
+     *
+     * @throws RollcallException if the request fails
+     */
+    default void repeatWithdrawal(Period period) {}
 
     /** Returns true if requests may have been sent to the instance by this route, so that lingering is useful. */
     default boolean hadTraffic() {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Withdraws the instance from one route and waits for its drain. One thread at a time may act, and any thread may read. */
@@ -23,17 +24,32 @@ final class RouteExit {
 
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
 
+    /** An outcome that is older than this is checked again before it completes a hook. */
+    private static final Duration CURRENT_FOR = Duration.ofSeconds(1);
+
+    /** That check is retried this long if AWS throttles or is unreachable. */
+    private static final Duration RECHECK_PATIENCE = Duration.ofMinutes(2);
+
+    private static final String REGISTERED_AGAIN =
+            "the instance is registered again, probably by another client; deregistering again";
+
     private final Route route;
     private final LeaveLimits limits;
     private final TriggerTracker triggers;
     private final Log log;
     private final OutageLog outage;
     private OptionalLong drainStart = OptionalLong.empty();
+    private long drainEnd;
+    private boolean hasResumedDrain;
     private volatile LeaveOutcome outcome = unanswered();
     private volatile boolean isRunning = true;
     private volatile boolean wasObserved;
     private volatile boolean endedUnderNotice;
     private volatile boolean endedDuringStop;
+    private volatile boolean hasDrainedAgain;
+
+    /** This is when the outcome was last established while a termination hook was waiting. */
+    private volatile OptionalLong confirmedAt = OptionalLong.empty();
 
     RouteExit(Route route, LeaveLimits limits) {
         this.route = route;
@@ -45,13 +61,32 @@ final class RouteExit {
 
     /** Leaves the route on a new thread, or continues from the last outcome. */
     void start(Period period, Runnable afterwards) {
+        start(period, afterwards, () -> {
+            outcome = leave(period);
+            endedUnderNotice = triggers.isUnderNotice();
+            endedDuringStop = triggers.isStopping();
+            return true;
+        });
+    }
+
+    /** Checks the last outcome on a new thread, and leaves again if it is no longer true. */
+    void startRecheck(Period period, Runnable afterwards) {
+        hasDrainedAgain = false;
+        start(period, afterwards, () -> {
+            LeaveOutcome before = outcome;
+            outcome = before instanceof LeaveOutcome.Misconfigured ? retryMisconfigured(period) : recheck(period);
+            return !before.getClass().isInstance(outcome);
+        });
+    }
+
+    /** The attempt sets the outcome, and returns true if the route must be told. */
+    private void start(Period period, Runnable afterwards, BooleanSupplier attempt) {
         isRunning = true;
         period.timeline().start("leave", () -> {
             try {
-                outcome = leave(period);
-                endedUnderNotice = triggers.isUnderNotice();
-                endedDuringStop = triggers.isStopping();
-                if (!period.isOver()) {
+                boolean isNew = attempt.getAsBoolean();
+                confirmedAt = triggers.isHeld() ? OptionalLong.of(period.nanoTime()) : OptionalLong.empty();
+                if (isNew && !period.isOver()) {
                     route.ended(outcome, period, triggers);
                 }
             } catch (RuntimeException | Error e) {
@@ -63,19 +98,92 @@ final class RouteExit {
     }
 
     private LeaveOutcome leave(Period period) {
-        if (!(outcome instanceof LeaveOutcome.Withdrawn) && !LeavePolicy.isUnobserved(outcome)) {
-            drainStart = OptionalLong.empty();
-            outcome = withdraw(period);
-            if (!(outcome instanceof LeaveOutcome.Withdrawn)) {
-                return outcome;
-            }
+        if (outcome instanceof LeaveOutcome.Withdrawn || LeavePolicy.isUnobserved(outcome)) {
+            return drainUntilOut(period);
         }
+        drainStart = OptionalLong.empty();
+        return withdrawAndDrain(period);
+    }
+
+    private LeaveOutcome withdrawAndDrain(Period period) {
+        outcome = withdraw(period);
+        return outcome instanceof LeaveOutcome.Withdrawn ? drainUntilOut(period) : outcome;
+    }
+
+    private LeaveOutcome retryMisconfigured(Period period) {
+        LeaveOutcome result = withdrawAndDrain(period);
+        hasDrainedAgain = !(result instanceof LeaveOutcome.Misconfigured) && hadTraffic();
+        return result;
+    }
+
+    private LeaveOutcome recheck(Period period) {
+        Route.State state;
+        try {
+            state = read(period);
+        } catch (RollcallException e) {
+            return period.isOver() ? outcome : withoutRecheck(period, e);
+        }
+        if (state == Route.State.ABSENT
+                || (state == Route.State.DRAINING && outcome instanceof LeaveOutcome.TimedOut)) {
+            return outcome;
+        }
+        resumeDrain(period);
+        if (state == Route.State.REGISTERED) {
+            log.warn(REGISTERED_AGAIN);
+            return withdrawAndDrain(period);
+        }
+        log.info("the instance is not drained any more; waiting again");
+        outcome = new LeaveOutcome.Withdrawn();
+        return drainUntilOut(period);
+    }
+
+    private Route.State read(Period period) {
+        Polling polling = Polling.ofReads(period.timeline()::random);
+        long start = period.nanoTime();
+        return Retry.withDelays((failure, failures) -> polling.nextPause())
+                .when(error -> error.isTransient()
+                        && !LeavePolicy.isUnobserved(outcome)
+                        && !limits.extension().isZero()
+                        && period.since(start).compareTo(RECHECK_PATIENCE) < 0)
+                .clock(period::nanoTime, period::sleep)
+                .get(() -> polling.call(() -> route.recheck(period)));
+    }
+
+    /** The instance may have been registered again. A full drain is repeated only if the last one ended before the hook began. */
+    private LeaveOutcome withoutRecheck(Period period, RollcallException cause) {
+        if (confirmedAt.isEmpty() && !(outcome instanceof LeaveOutcome.TimedOut)) {
+            log.warn("cannot check that the instance is still out; leaving again: " + cause.getMessage());
+            resumeDrain(period);
+            return withdrawAndDrain(period);
+        }
+        try {
+            route.repeatWithdrawal(period);
+        } catch (RollcallException e) {
+            log.warn("cannot check that the instance is still out; continuing: " + e.getMessage());
+        }
+        return outcome;
+    }
+
+    /**
+     * All drains share one timeout. The time before the first repetition does not count. Later pauses do, so that a client that keeps
+     * registering the instance cannot delay the hook indefinitely.
+     */
+    private void resumeDrain(Period period) {
+        long now = period.nanoTime();
+        long pause = hasResumedDrain ? 0 : now - drainEnd;
+        long start = drainStart.isPresent() ? drainStart.getAsLong() + pause : now;
+        drainStart = OptionalLong.of(start);
+        hasResumedDrain = true;
+        hasDrainedAgain = period.since(start).compareTo(limits.policy().drainTimeout()) < 0;
+    }
+
+    private LeaveOutcome drainUntilOut(Period period) {
         while (true) {
             outcome = drain(period);
             if (!(outcome instanceof LeaveOutcome.RegisteredAgain) || !triggers.isUnderNotice() || period.isOver()) {
                 return outcome;
             }
-            log.warn("the instance is registered again, probably by another client; deregistering again");
+            log.warn(REGISTERED_AGAIN);
             outcome = withdraw(period);
             if (!(outcome instanceof LeaveOutcome.Withdrawn)) {
                 return outcome;
@@ -136,6 +244,7 @@ final class RouteExit {
             drainStart = OptionalLong.of(drainStart.orElseGet(period::nanoTime));
             Duration left = limits.policy().drainTimeout().minus(period.since(drainStart.getAsLong()));
             result = route.observe(period.orUntil(() -> !limits.awaitsDrain()), left, triggers);
+            drainEnd = period.nanoTime();
             logIfUnobserved(result);
             if (result instanceof LeaveOutcome.Withdrawn && !limits.isServing()) {
                 log.info("stopped waiting for the drain because the command has exited");
@@ -161,6 +270,22 @@ final class RouteExit {
     /** Returns true if a termination hook depends on this route, and the last outcome is older than the notice. */
     boolean predatesHook() {
         return triggers.isForHook() && (!endedUnderNotice || outcome instanceof LeaveOutcome.Withdrawn);
+    }
+
+    /** Returns true if the instance was out, and another client has had time to change that. */
+    boolean isOutdated(Period period) {
+        OptionalLong time = confirmedAt;
+        return LeavePolicy.isOut(outcome(), true)
+                && (time.isEmpty() || period.since(time.getAsLong()).compareTo(CURRENT_FOR) >= 0);
+    }
+
+    boolean isMisconfigured() {
+        return outcome() instanceof LeaveOutcome.Misconfigured;
+    }
+
+    /** Returns true if the last recheck has started another drain within the drain timeout, so that a linger must follow. */
+    boolean hasDrainedAgain() {
+        return hasDrainedAgain;
     }
 
     boolean isUnobservedSinceBeforeStop() {

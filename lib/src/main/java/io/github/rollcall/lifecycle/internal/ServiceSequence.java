@@ -6,10 +6,12 @@ import io.github.rollcall.lifecycle.Progress;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -55,6 +57,7 @@ public final class ServiceSequence {
     }
 
     private void watchNotices(Consumer<Presence> changed) {
+        lifecycle.requireRecentReport(triggers::requestConfirmation);
         lifecycle.start(shutdown, unused -> changed.accept(triggers.follow()));
         changed.accept(triggers.follow());
     }
@@ -78,10 +81,10 @@ public final class ServiceSequence {
             }
             LeaveSteps steps = new LeaveSteps(limits, period, log);
             steps.run(tool::routes);
-            period.await(triggers::isStopping, Timeline.FOREVER);
+            steps.awaitStop();
             if (!period.isOver()) {
                 steps.reviewAtStop();
-                return finish(tool.stop(steps.exitCode()), limits);
+                return finish(tool.stop(steps.exitCode()), steps, limits);
             }
         }
     }
@@ -103,11 +106,17 @@ public final class ServiceSequence {
         LeaveLimits limits = new LeaveLimits(policy, LeavePolicy.Mode.COMMAND, triggers, () -> true, () -> false);
         LeaveSteps steps = new LeaveSteps(limits, triggers.turn().period(), log);
         steps.run(routes);
-        return lifecycle.hasTerminationHook() ? finish(steps.exitCode(), limits) : steps.exitCode();
+        if (!lifecycle.hasTerminationHook()) {
+            return steps.exitCode();
+        }
+        int code = Math.max(finish(steps.exitCode(), steps, limits), steps.exitCode());
+        Optional<RollcallException> wrongHook = lifecycle.wrongTerminationHook();
+        wrongHook.ifPresent(error -> log.error("no termination hook was completed: " + error.getMessage()));
+        return wrongHook.map(RollcallException::exit).orElse(code);
     }
 
-    private int finish(int code, LeaveLimits limits) {
-        boolean areHooksDone = lifecycle.finish(limits.hookPatience());
+    private int finish(int code, LeaveSteps steps, LeaveLimits limits) {
+        boolean areHooksDone = lifecycle.finish(limits.hookPatience(), steps::confirm);
         shutdown.throwFailure();
         return code == ExitCode.OK && !areHooksDone ? ExitCode.TEMPORARY : code;
     }

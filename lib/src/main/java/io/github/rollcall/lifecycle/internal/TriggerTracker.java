@@ -19,6 +19,7 @@ final class TriggerTracker implements Route.Trigger {
     private final Lifecycle lifecycle;
     private final Wakeup wakeup;
     private volatile boolean isUnderNotice;
+    private volatile boolean isConfirmationDue;
     private volatile OptionalLong stoppedAt = OptionalLong.empty();
 
     /** This counts the starts and ends of notices before the stop, so that even a short notice ends a period. */
@@ -62,13 +63,25 @@ final class TriggerTracker implements Route.Trigger {
     /** Reports progress unless the period is over. */
     synchronized void report(Period period, Progress progress) {
         if (!period.isOver()) {
+            isConfirmationDue = false;
             lifecycle.report(progress);
         }
+    }
+
+    /** Records that the termination hook waits for a new report. */
+    synchronized void requestConfirmation() {
+        isConfirmationDue = true;
+        wakeup.wake();
+    }
+
+    boolean isConfirmationDue() {
+        return isConfirmationDue;
     }
 
     /** Stops the heartbeats unless the period is over. */
     synchronized void stopHeartbeats(Period period) {
         if (!period.isOver()) {
+            isConfirmationDue = false;
             lifecycle.stopHeartbeats();
         }
     }

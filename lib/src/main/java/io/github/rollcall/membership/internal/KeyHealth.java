@@ -3,7 +3,6 @@ package io.github.rollcall.membership.internal;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
-import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import io.github.rollcall.loadbalancer.internal.WaitResult;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
@@ -100,11 +99,6 @@ final class KeyHealth implements HealthSource {
     @Override
     public Optional<Duration> readDrainTime() {
         return reader.drainTime();
-    }
-
-    @Override
-    public Set<Premise> premises() {
-        return reader.wasFound() ? Set.of(Premise.FOUND_EARLIER) : Set.of();
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.github.rollcall.membership.internal;
 import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch;
@@ -19,6 +21,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -70,7 +73,10 @@ public final class KeyObserver {
                                 result instanceof WaitResult.Reached || result instanceof WaitResult.Presumed);
     }
 
-    /** Waits until every member is drained, and returns the least certain outcome of all load balancers. */
+    /**
+     * Waits until every member is drained, and returns the least certain outcome of all load balancers. A load balancer that does not
+     * exist has nothing to drain, and causes a warning.
+     */
     public LeaveOutcome awaitDrain(Collection<MemberKey> keys, Duration timeout, Period period) {
         Map<BalancerKey, WaitResult> results =
                 await(DnsChangeLog.Kind.REMOVAL, state -> state == TrafficState.DRAINED, keys, timeout, period);
@@ -80,9 +86,7 @@ public final class KeyObserver {
         LeaveOutcome outcome = new LeaveOutcome.Drained();
         for (Map.Entry<BalancerKey, WaitResult> entry : results.entrySet()) {
             String name = entry.getKey() + ": ";
-            if (entry.getValue() instanceof WaitResult.Failed failed) {
-                return new LeaveOutcome.Misconfigured(failed.cause());
-            } else if (entry.getValue() instanceof WaitResult.TimedOut late) {
+            if (entry.getValue() instanceof WaitResult.TimedOut late) {
                 outcome = new LeaveOutcome.TimedOut(name + late.reason());
             } else if (entry.getValue() instanceof WaitResult.Presumed presumed
                     && outcome instanceof LeaveOutcome.Drained) {
@@ -90,6 +94,32 @@ public final class KeyObserver {
             }
         }
         return outcome;
+    }
+
+    /**
+     * Reads each load balancer once, and returns true if none lists a member.
+     *
+     * @throws RollcallException if a request fails and the other load balancers list no member
+     */
+    public boolean areAbsent(Collection<MemberKey> keys) {
+        Optional<RollcallException> failure = Optional.empty();
+        for (List<MemberKey> some : byBalancer(keys)) {
+            List<Member> members =
+                    some.stream().map(MemberKey::member).distinct().toList();
+            try {
+                if (new MemberReader(source, some.get(0).balancer(), members, found)
+                        .read().orElse(List.of()).stream()
+                                .anyMatch(health -> health.state() != MemberHealth.State.ABSENT)) {
+                    return false;
+                }
+            } catch (RollcallException e) {
+                failure = Optional.of(e);
+            }
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+        return true;
     }
 
     private Map<BalancerKey, WaitResult> await(
@@ -112,10 +142,7 @@ public final class KeyObserver {
         return results;
     }
 
-    /**
-     * Looks up each load balancer once, until the period is over. A later drain can then tell a load balancer that was deleted
-     * from a mistake in a key.
-     */
+    /** Looks up each load balancer once, until the period is over, and warns about a key that names none. */
     public void findBalancers(Supplier<Set<MemberKey>> keys, Period period) {
         while (!period.isOver()) {
             Set<MemberKey> current = keys.get();

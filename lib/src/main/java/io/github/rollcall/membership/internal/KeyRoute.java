@@ -101,6 +101,13 @@ public final class KeyRoute implements Route {
         return outcome;
     }
 
+    /** Only lbmanager can remove a member, so a registered member is awaited like one that is draining. */
+    @Override
+    public State recheck(Period period) {
+        Set<MemberKey> members = keys.members().orElse(Set.of());
+        return members.isEmpty() || observer.get().areAbsent(members) ? State.ABSENT : State.DRAINING;
+    }
+
     private static LeaveOutcome unknown(String reason) {
         return new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, reason));
     }

@@ -116,6 +116,11 @@ public final class ScalingInstance {
         return withoutHooks("Terminating:Proceed", "Terminated");
     }
 
+    /** Keeps the instance after an abandoned termination hook, as a lifecycle policy can. */
+    public ScalingInstance retain() {
+        return withoutHooks("Terminating:Retained", "Terminated");
+    }
+
     /** Starts to replace the root volume. The instance waits for the termination hooks, and its target state stays. */
     public ScalingInstance replaceRootVolume() {
         String state = "ReplacingRootVolume";

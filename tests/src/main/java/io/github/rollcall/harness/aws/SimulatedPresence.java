@@ -44,6 +44,9 @@ public final class SimulatedPresence {
         @Option(names = "--remote", description = "Stands for --instance-id on another host.")
         boolean isRemote;
 
+        @Option(names = "--private-ip")
+        String privateIp;
+
         @Option(names = "--everywhere")
         boolean isEverywhere;
 
@@ -135,8 +138,8 @@ public final class SimulatedPresence {
         return run;
     }
 
-    private static Supplier<InstanceIdentity> identity(ScalingInstance instance) {
-        return () -> new InstanceIdentity(instance.id(), null, StrictAws.REGION, null);
+    private Supplier<InstanceIdentity> identity(ScalingInstance instance) {
+        return () -> new InstanceIdentity(instance.id(), options.privateIp, StrictAws.REGION, null);
     }
 
     /** The factories that take a timeline are package-private, so that they do not become part of the API. */

@@ -47,14 +47,20 @@ final class WayOutFixture implements AutoCloseable {
     private static final Duration LINGER = ofSeconds(20);
     private static final Duration TIMEOUT = ofMinutes(10);
     private static final Duration TTL = ofSeconds(30);
-    private static final String HOOK = "--termination-hook drain";
+    private static final Duration LAG = ofSeconds(4);
+
+    /** No caller can notice a registration that is younger than the lag plus the time between a read and a completion. */
+    private static final Duration TOO_RECENT = LAG.plusSeconds(3);
 
     final Simulation simulation = new Simulation(49);
-    final StrictAws aws = new StrictAws(simulation).lag(ofSeconds(4));
+    final StrictAws aws = new StrictAws(simulation).lag(LAG);
     final Balancer api = aws.targetGroup("api").deregistrationDelay(ofMinutes(1));
     final ScalingInstance instance =
             aws.group("web").terminationHook("drain", ofMinutes(2)).instance(ID);
     final Caller caller;
+
+    /** These are the caller's options for notices and hooks. */
+    String lifecycleOptions = "--termination-hook drain";
 
     /** This is the target group as the caller names it. */
     String named = "api";
@@ -69,6 +75,7 @@ final class WayOutFixture implements AutoCloseable {
     private final List<Balancer> balancers = new ArrayList<>(List.of(api));
     private final Path state;
     private Duration lastTraffic = Duration.ZERO;
+    private Optional<Duration> registeredByOtherAt = Optional.empty();
     private int completions;
     private Run run;
     private boolean hasExited;
@@ -87,9 +94,12 @@ final class WayOutFixture implements AutoCloseable {
         }
         if (instance.completions().size() > completions) {
             completions++;
+            mayGiveUp |= registeredByOtherAt
+                    .filter(time -> simulation.elapsed().minus(time).compareTo(TOO_RECENT) < 0)
+                    .isPresent();
             if (!mayGiveUp) {
                 assertThat(hasTraffic).as("traffic when the hook is completed").isFalse();
-                assertThat(simulation.elapsed().minus(lastTraffic))
+                assertThat(lastTraffic.isZero() ? LINGER : simulation.elapsed().minus(lastTraffic))
                         .as("the linger after the drain")
                         .isGreaterThanOrEqualTo(LINGER);
             }
@@ -116,7 +126,7 @@ final class WayOutFixture implements AutoCloseable {
         if (caller.isDaemon()) {
             start();
         }
-        if (!caller.isDaemon() || !named.equals("api")) {
+        if (!caller.isDaemon()) {
             api.register(new Member(ID, null));
         }
         simulation.sleep(time);
@@ -124,7 +134,8 @@ final class WayOutFixture implements AutoCloseable {
 
     void serve() {
         serve(ofMinutes(1));
-        assertThat(api.state(ID).isRegistered() || !canSearch).isTrue();
+        assertThat(api.state(ID).isRegistered() || !canSearch || !named.equals("api"))
+                .isTrue();
     }
 
     /** Scales the instance in. A daemon notices that, and any other caller is started. */
@@ -150,6 +161,12 @@ final class WayOutFixture implements AutoCloseable {
         start();
     }
 
+    /** Registers the instance as an operator would. */
+    void registerByAnotherClient() {
+        api.register(new Member(ID, null));
+        registeredByOtherAt = Optional.of(simulation.elapsed());
+    }
+
     void deleteTargetGroup() {
         aws.delete(api);
         balancers.remove(api);
@@ -165,14 +182,19 @@ final class WayOutFixture implements AutoCloseable {
     /** Lets the departure run its course, stops a daemon, and returns the exit code and what happened to the hook. */
     String result() {
         simulation.runUntil(() -> hasExited || instance.isTerminated(), ofMinutes(20));
-        run.stop();
-        assertThat(simulation.runUntil(() -> hasExited, ofHours(2))).isTrue();
-        return run.exitCode() + (completions > 0 ? " hook" : "");
+        return stopAndExit() + (instance.completions().contains("drain CONTINUE") ? " hook" : "");
     }
 
-    private void start() {
+    /** Stops a daemon, and returns the caller's exit code. */
+    int stopAndExit() {
+        run.stop();
+        assertThat(simulation.runUntil(() -> hasExited, ofHours(2))).isTrue();
+        return run.exitCode();
+    }
+
+    void start() {
         hasExited = false;
-        run = start(caller, HOOK);
+        run = start(caller, lifecycleOptions);
     }
 
     private Run start(Caller which, String lifecycle) {

@@ -42,7 +42,9 @@ class WayOutTest {
             a denied health            | 75 hook | 75 hook         | 0 hook   | 0 hook        | 77
             a denied completion        | 75      | 75              | 75       | 75            | -
             a lagging read             | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
-            an unknown target          | 75      | 78              | 75       | 75            | 78
+            an unknown target          | 0 hook  | 78              | 0 hook   | 0 hook        | 78
+            a stop in a warm pool      | 0       | -               | 0        | 0             | -
+            a second launch hook       | 0       | -               | 0        | 0             | -
             a target deleted earlier   | 0 hook  | 78              | 0 hook   | 0 hook        | 78
             a target deleted midway    | 0 hook  | 0 hook          | 0 hook   | 0 hook        | 0
             an incomplete search       | 75      | 77              | -        | 75            | 77
@@ -130,7 +132,14 @@ class WayOutTest {
             case "an unknown target" -> {
                 it.named = "apy";
                 scaleInAfter(it, () -> {});
-                assertHookTimesOut(it);
+                if (!it.caller.isDaemon()) {
+                    assertHookTimesOut(it);
+                }
+            }
+            case "a stop in a warm pool" -> stopInWarmPool(it);
+            case "a second launch hook" -> {
+                it.aws.group("web").launchHook("other", ofMinutes(60));
+                stopInWarmPool(it);
             }
             case "a target deleted earlier" -> scaleInAfter(it, it::deleteTargetGroup);
             case "a target deleted midway" -> {
@@ -154,6 +163,17 @@ class WayOutTest {
         it.serve();
         preparation.run();
         it.scaleIn();
+    }
+
+    /** Auto Scaling stops the instance as soon as its launch hook is completed. The termination hook never waits. */
+    private static void stopInWarmPool(WayOutFixture it) {
+        it.aws.group("web").launchHook("ready", ofMinutes(10));
+        it.lifecycleOptions += " --launch-hook ready";
+        it.instance.launchIntoWarmPool();
+        it.start();
+        assertThat(it.simulation.runUntil(() -> !it.instance.completions().isEmpty(), ofMinutes(5)))
+                .isTrue();
+        it.stop();
     }
 
     private static void succeedAfter(WayOutFixture it, Duration time) {

@@ -121,7 +121,7 @@ class KeyObserverTest {
         LeaveOutcome outcome = drain(
                 TARGET + ":81", TARGET + ":82", "elb/us-east-1/web/multiple/i-1", "alb/us-east-1/gone/multiple/i-1");
 
-        assertThat(outcome).as("one load balancer was never found").isInstanceOf(LeaveOutcome.Misconfigured.class);
+        assertThat(outcome).as("one load balancer does not exist").isEqualTo(new LeaveOutcome.Drained());
         assertThat(time.elapsed()).isBetween(seconds(85), seconds(105));
     }
 

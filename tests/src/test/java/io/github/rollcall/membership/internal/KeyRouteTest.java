@@ -1,6 +1,7 @@
 package io.github.rollcall.membership.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
@@ -192,7 +193,7 @@ class KeyRouteTest {
         "0:ABSENT,   0:denied,   Presumed",
         "0:denied,   0:DRAINING, TimedOut",
         "0:DRAINING, 0:denied,   TimedOut",
-        "0:DRAINING, 0:missing,  Misconfigured"
+        "0:DRAINING, 0:missing,  TimedOut"
     })
     void theLeastCertainOutcomeCounts(String first, String second, String expected) {
         aws.add("api", first);
@@ -232,14 +233,14 @@ class KeyRouteTest {
             delimiter = '|',
             textBlock =
                     """
-            # script                              | most reads | outcome
-            0:IN_SERVICE 900:missing              | 1          | Drained
-            0:down 5:IN_SERVICE 900:missing       | 7          | Drained
-            0:missing 200:IN_SERVICE 900:missing  | 2          | Drained
-            0:missing                             | 3          | Misconfigured
-            0:denied 5:IN_SERVICE 900:missing     | 1          | Misconfigured
+            # script                              | most reads
+            0:IN_SERVICE 900:missing              | 1
+            0:down 5:IN_SERVICE 900:missing       | 7
+            0:missing 200:IN_SERVICE 900:missing  | 2
+            0:missing                             | 3
+            0:denied 5:IN_SERVICE 900:missing     | 1
             """)
-    void onlyALoadBalancerThatWasFoundCanHaveBeenDeleted(String script, int mostReads, String expected) {
+    void aLoadBalancerIsLookedUpRarelyAndNeedNotExistForADrain(String script, int mostReads) {
         ScriptedHealth api = aws.add("api", script);
         Period serving = until(900);
         // The key appears after the start.
@@ -248,7 +249,26 @@ class KeyRouteTest {
         observer.findBalancers(() -> time.elapsed().isZero() ? Set.of() : Set.of(API), serving);
 
         assertThat(api.reads).hasSizeBetween(1, mostReads);
-        assertThat(name(observer.awaitDrain(List.of(API), TIMEOUT, period))).isEqualTo(expected);
+        assertThat(observer.awaitDrain(List.of(API), TIMEOUT, period)).isEqualTo(new LeaveOutcome.Drained());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ABSENT, missing, true",
+        "ABSENT, DRAINING, false",
+        "denied, IN_SERVICE, false",
+        "denied, ABSENT, denied"
+    })
+    void aRecheckReadsEveryLoadBalancer(String first, String second, String expected) {
+        aws.add("api", "0:" + first);
+        aws.add("web", "0:" + second);
+        List<MemberKey> keys = List.of(API, key("web"));
+
+        if (expected.equals("denied")) {
+            assertThatThrownBy(() -> observer.areAbsent(keys)).hasMessage("AccessDenied");
+        } else {
+            assertThat(observer.areAbsent(keys)).hasToString(expected);
+        }
     }
 
     @Test
