@@ -46,6 +46,11 @@ final class LeaveLock {
             // The lease expires by itself.
             log.trace(e);
         }
+        abandon();
+    }
+
+    /** Forgets the lock without a request. If this node joins again, its member has another ID. */
+    void abandon() {
         held = Optional.empty();
     }
 

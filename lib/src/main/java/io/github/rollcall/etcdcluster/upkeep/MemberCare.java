@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Performs membership changes and final backups, and records their outcome. Not thread-safe, except for {@link #tasks}. */
 @NullMarked
-final class MemberCare implements TerminationPlan.Actions {
+final class MemberCare implements MembershipLoop.Actions {
     private final MemberUpkeep members;
     private final LocalMember local;
     private final LeaveLock lock;
@@ -44,8 +44,8 @@ final class MemberCare implements TerminationPlan.Actions {
         this.history = history;
     }
 
-    /** Removes the members whose instances are gone. */
-    void removeGoneMembers() {
+    @Override
+    public void removeGoneMembers() {
         removing.attempt(() -> {
             for (EtcdMember member : members.removeGoneMembers()) {
                 history.add(member.label(), "removed, because its instance is gone", "done");
@@ -53,15 +53,17 @@ final class MemberCare implements TerminationPlan.Actions {
         });
     }
 
-    /** Records that removing members is another node's responsibility. */
-    void standBy() {
+    @Override
+    public void standBy() {
         removing.handOver();
     }
 
     @Override
     public Attempt leave() {
         Attempt attempt = leaving.result(this::tryToLeave).orElse(Attempt.FAILED);
-        if (attempt != Attempt.LEFT) {
+        if (attempt == Attempt.LEFT) {
+            lock.abandon();
+        } else {
             lock.release();
         }
         return attempt;

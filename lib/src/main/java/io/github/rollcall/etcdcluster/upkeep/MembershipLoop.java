@@ -1,13 +1,16 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
+import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
-import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,19 +23,34 @@ final class MembershipLoop {
     private static final Duration LEAVE_RETRY = Duration.ofSeconds(2);
     private static final Duration REMOVAL_INTERVAL = Duration.ofSeconds(15);
 
+    /** The membership changes and backups. None of them throws an exception for a failed request. */
+    interface Actions extends TerminationPlan.Actions {
+        /** Removes the members whose instances are gone. */
+        void removeGoneMembers();
+
+        /** Records that removing members is another node's responsibility. */
+        void standBy();
+    }
+
     private sealed interface Phase {}
 
     /** The member stays. The presence is the last one that was acted on. */
     private record Staying(Presence handled) implements Phase {}
 
-    private record Leaving(TerminationPlan departure) implements Phase {}
+    /** The termination hook is held. */
+    private record Leaving(TerminationPlan plan) implements Phase {}
 
+    /** The hook is released, but the member is still listed. It keeps trying to leave, because a replacement can still join. */
     private record Released() implements Phase {}
 
-    private final MemberCare care;
-    private final LocalMember local;
-    private final Coordination coordination;
-    private final Lifecycle lifecycle;
+    /** The cluster did not list this node. If the local etcd responds again, the node has joined since, and leaves again. */
+    private record Left() implements Phase {}
+
+    private final Actions care;
+    private final Supplier<Health> health;
+    private final BooleanSupplier isCoordinator;
+    private final Supplier<Presence> notices;
+    private final Consumer<Progress> hooks;
     private final Duration leaveTimeout;
     private final Timeline time;
     private final Log log = Log.of("leave");
@@ -40,16 +58,18 @@ final class MembershipLoop {
     private long nextRemoval;
 
     MembershipLoop(
-            MemberCare care,
-            LocalMember local,
-            Coordination coordination,
-            Lifecycle lifecycle,
+            Actions care,
+            Supplier<Health> health,
+            BooleanSupplier isCoordinator,
+            Supplier<Presence> notices,
+            Consumer<Progress> hooks,
             Duration leaveTimeout,
             Timeline time) {
         this.care = care;
-        this.local = local;
-        this.coordination = coordination;
-        this.lifecycle = lifecycle;
+        this.health = health;
+        this.isCoordinator = isCoordinator;
+        this.notices = notices;
+        this.hooks = hooks;
         this.leaveTimeout = leaveTimeout;
         this.time = time;
         this.nextRemoval = time.nanoTime();
@@ -57,39 +77,45 @@ final class MembershipLoop {
 
     /** Does the work that is due, and returns the time until the next step. */
     Duration step() {
-        Presence presence = lifecycle.presence();
+        Presence presence = notices.get();
         phase = presence instanceof Presence.Absent notice && notice.isPermanent() ? depart(notice) : stay(presence);
-        if (phase instanceof Released) {
-            lifecycle.report(Progress.OUT);
-            return TICK;
+        if (phase instanceof Released || phase instanceof Left) {
+            hooks.accept(Progress.OUT);
         }
-        if (!coordination.isCoordinator()) {
+        if (phase instanceof Left || !isCoordinator.getAsBoolean()) {
             care.standBy();
         } else if (time.nanoTime() - nextRemoval >= 0) {
             care.removeGoneMembers();
             nextRemoval = time.nanoTime() + REMOVAL_INTERVAL.toNanos();
         }
-        return phase instanceof Leaving ? LEAVE_RETRY : TICK;
+        return phase instanceof Staying ? TICK : LEAVE_RETRY;
     }
 
     /** Returns true unless this instance is being terminated. */
     boolean isStaying() {
-        return !(lifecycle.presence() instanceof Presence.Absent notice && notice.isPermanent());
+        return !(notices.get() instanceof Presence.Absent notice && notice.isPermanent());
     }
 
     private Phase depart(Presence.Absent notice) {
-        if (phase instanceof Released) {
+        if (phase instanceof Left && health.get() instanceof LocalMember.Down) {
             return phase;
         }
-        lifecycle.report(Progress.IN_TRANSITION);
-        TerminationPlan departure =
-                phase instanceof Leaving leaving ? leaving.departure() : new TerminationPlan(care, leaveTimeout, time);
-        return departure.step(Optional.ofNullable(notice.deadline())) ? new Released() : new Leaving(departure);
+        if (phase instanceof Released || phase instanceof Left) {
+            return care.leave() == TerminationPlan.Attempt.LEFT ? new Left() : new Released();
+        }
+        hooks.accept(Progress.IN_TRANSITION);
+        TerminationPlan plan =
+                phase instanceof Leaving leaving ? leaving.plan() : new TerminationPlan(care, leaveTimeout, time);
+        return switch (plan.step(Optional.ofNullable(notice.deadline()))) {
+            case HOLD -> new Leaving(plan);
+            case RELEASE -> new Released();
+            case LEFT -> new Left();
+        };
     }
 
     /** A removed member cannot return with its data, so a notice that can pass causes only a backup. */
     private Phase stay(Presence presence) {
-        lifecycle.report(local.health() instanceof Serving ? Progress.IN_SERVICE : Progress.IN_TRANSITION);
+        hooks.accept(health.get() instanceof Serving ? Progress.IN_SERVICE : Progress.IN_TRANSITION);
         Phase next = new Staying(presence);
         if (presence instanceof Presence.Absent notice && !next.equals(phase)) {
             log.info("the member stays in the cluster, because the instance can return", "reason", notice.reason());

@@ -45,6 +45,16 @@ final class TerminationPlan {
         FAILED
     }
 
+    /** What happens to the instance after a step. */
+    enum Result {
+        /** The termination hook is held. */
+        HOLD,
+        /** The instance may be terminated, although its member has not left. */
+        RELEASE,
+        /** The member has left. */
+        LEFT
+    }
+
     /** The actions of a departure. None of them throws an exception for a failed request. */
     interface Actions {
         Attempt leave();
@@ -75,12 +85,11 @@ final class TerminationPlan {
      * Makes one attempt.
      *
      * @param deadline when EC2 will terminate the instance regardless of hooks
-     * @return true if the instance may go
      */
-    boolean step(Optional<Instant> deadline) {
+    Result step(Optional<Instant> deadline) {
         Attempt attempt = actions.leave();
         if (attempt == Attempt.LEFT) {
-            return true;
+            return Result.LEFT;
         }
         Instant now = clock.instant();
         boolean isTimedOut = !now.isBefore(start.plus(timeout));
@@ -92,7 +101,7 @@ final class TerminationPlan {
             Saved saved = actions.backUp();
             // One failed request does not prove that etcd is down, and this backup is the last chance to save the data.
             boolean isInDoubt = saved == Saved.ETCD_DOWN && ++failedChecks < CHECKS_UNTIL_DOWN;
-            return (!isInDoubt || isTimedOut) && finish(saved, now);
+            return isInDoubt && !isTimedOut ? Result.HOLD : finish(saved, now);
         }
         if (attempt == Attempt.LAST_MEMBER && !isAnnounced) {
             isAnnounced = true;
@@ -102,21 +111,21 @@ final class TerminationPlan {
         if (attempt != Attempt.QUEUED && !isBackedUp) {
             isBackedUp = actions.backUp() == Saved.DONE;
         }
-        return false;
+        return Result.HOLD;
     }
 
-    private boolean finish(Saved saved, Instant now) {
+    private Result finish(Saved saved, Instant now) {
         if (saved == Saved.FAILED && now.isBefore(start.plus(timeout))) {
-            return false;
+            return Result.HOLD;
         }
         if (saved == Saved.DONE) {
-            log.info("releasing the instance without removing its member");
+            log.info("releasing the instance without removing its member; it still leaves if that becomes possible");
         } else {
             log.error("releasing the instance without a final backup: "
                     + (saved == Saved.FAILED
                             ? "--leave-timeout has expired"
                             : "the local etcd does not respond, and it has no usable database file"));
         }
-        return true;
+        return Result.RELEASE;
     }
 }

@@ -89,8 +89,14 @@ public final class WatchService {
             Defragmenter defragmenter =
                     new Defragmenter(cluster.etcd(), options.defragThresholdBytes(), local, coordination, history);
             MemberCare care = new MemberCare(members, local, new LeaveLock(etcd), backups, history);
-            MembershipLoop membership =
-                    new MembershipLoop(care, local, coordination, lifecycle, options.leaveTimeout, time);
+            MembershipLoop membership = new MembershipLoop(
+                    care,
+                    local::health,
+                    coordination::isCoordinator,
+                    lifecycle::presence,
+                    lifecycle::report,
+                    options.leaveTimeout,
+                    time);
             HealthLoop health = new HealthLoop(local, coordination, membership, monitoring);
 
             monitoring.start(new WatchReport(

@@ -85,7 +85,7 @@ class TerminationPlanTest implements TerminationPlan.Actions {
 
     private boolean isReleasedAt(int second) {
         now = Instant.EPOCH.plusSeconds(second);
-        return departure.step(deadline);
+        return departure.step(deadline) != TerminationPlan.Result.HOLD;
     }
 
     @Override
