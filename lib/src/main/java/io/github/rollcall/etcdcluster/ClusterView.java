@@ -48,6 +48,10 @@ record ClusterView(
         return new ClusterView(id, address, data, group, options, probes, other);
     }
 
+    ClusterView withGroup(ScalingGroup other) {
+        return new ClusterView(id, address, data, other, options, probes, origin);
+    }
+
     /** Returns the token that a new cluster with this view's origin would have. */
     String foundingToken() {
         return origin.token(token());

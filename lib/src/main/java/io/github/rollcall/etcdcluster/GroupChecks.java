@@ -217,14 +217,7 @@ public final class GroupChecks implements AutoCloseable {
             ScalingGroup group = service.groups()
                     .withMembersElsewhere(
                             observed.group(), observed.knownMembers().members(), observed.urls());
-            return new ClusterView(
-                    observed.id(),
-                    observed.address(),
-                    observed.data(),
-                    group,
-                    observed.options(),
-                    observed.probes(),
-                    observed.origin());
+            return observed.withGroup(group);
         } catch (RollcallException e) {
             Log.of("check").trace(e);
             return observed;

@@ -82,6 +82,13 @@ final class MemberRules {
                 .toList();
     }
 
+    /** Returns true if this node needs other members for a quorum, and the instances of all other members are gone. */
+    static boolean isSoleSurvivor(ClusterView view, EtcdMembership cluster) {
+        List<EtcdMember> gone = goneMembers(view, cluster);
+        return gone.stream().anyMatch(member -> !member.learner())
+                && cluster.members().stream().allMatch(member -> view.isOurs(member) || gone.contains(member));
+    }
+
     /** Returns a halt if two clusters respond, or if no member has a quorum and some response was not understood. */
     static Optional<Decision> unusableResponses(ClusterView view) {
         if (view.clusterIds().size() > 1) {

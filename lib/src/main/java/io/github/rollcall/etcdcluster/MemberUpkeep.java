@@ -12,6 +12,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -31,6 +32,16 @@ public final class MemberUpkeep implements AutoCloseable {
         NOT_A_MEMBER,
         /** This node is the only voting member, so it cannot be removed. */
         LAST_MEMBER
+    }
+
+    /** The result of {@link #quorum()}. */
+    public enum Quorum {
+        /** A member that responds has a quorum. */
+        PRESENT,
+        /** No member that responds has a quorum, but the missing members may return. */
+        MISSING,
+        /** EC2 reports that the instances of all other members are gone, so no replacement can join. */
+        LOST
     }
 
     private final EtcdClusterService service;
@@ -139,6 +150,20 @@ public final class MemberUpkeep implements AutoCloseable {
             changes.eject(view, eject.get());
         }
         return eject.map(Decision.Eject::member);
+    }
+
+    /** Finds out whether the cluster has a quorum, or could have one again. It also works while this node's etcd is stopped. */
+    public Quorum quorum() {
+        return observing(Purpose.OWN_MEMBER, observer -> {
+            ClusterView view = observer.observe();
+            if (view.mostUpToDateMember() != null) {
+                return Quorum.PRESENT;
+            }
+            EtcdMembership cluster =
+                    Objects.requireNonNullElse(view.knownMembers(), view.data().membersOnDisk());
+            ScalingGroup group = service.groups().withMembersElsewhere(view.group(), cluster.members(), view.urls());
+            return MemberRules.isSoleSurvivor(view.withGroup(group), cluster) ? Quorum.LOST : Quorum.MISSING;
+        });
     }
 
     /**

@@ -55,6 +55,28 @@ class MemberRulesTest extends ClusterScene {
     }
 
     @Test
+    void aSoleSurvivorNeedsEveryOtherInstanceToBeGone() {
+        group(A);
+        members(started(1, A));
+        assertThat(MemberRules.isSoleSurvivor(view(A), membership())).isFalse();
+
+        node(B, null, "terminated");
+        members(started(2, B), started(3, C));
+        assertThat(MemberRules.isSoleSurvivor(view(A), membership()))
+                .as("EC2 was not read")
+                .isFalse();
+        node(C, null, "stopped");
+        assertThat(MemberRules.isSoleSurvivor(view(A), membership())).isFalse();
+        nodes.set(2, instance(C, null, "terminated"));
+        assertThat(MemberRules.isSoleSurvivor(view(A), membership())).isTrue();
+
+        leaderlessAt(D, 3);
+        assertThat(MemberRules.isSoleSurvivor(view(A), membership()))
+                .as("a moved disk")
+                .isFalse();
+    }
+
+    @Test
     void whoIsNotListedHasLeft() {
         othersServe();
 

@@ -2,8 +2,10 @@ package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.MemberUpkeep;
+import io.github.rollcall.etcdcluster.MemberUpkeep.Quorum;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Attempt;
@@ -95,18 +97,18 @@ final class MemberCare implements MembershipLoop.Actions {
     @Override
     public Saved backUp() {
         return backups.map(service -> saving.result(() -> save(service)).orElse(Saved.FAILED))
-                .orElse(Saved.DONE);
+                .orElse(Saved.UNVERIFIED);
     }
 
     /** The database file is the last resort. A member that restarts without a quorum has the data but serves no requests. */
     private Saved save(BackupService service) {
         Health health = local.check();
         if (health instanceof Serving) {
-            return stored(Optional.of(service.take(List.of(local.url()))));
+            return stored(service, Optional.of(service.take(List.of(local.url()))));
         }
         if (health instanceof LocalMember.Isolated) {
             try {
-                return stored(service.rescue(local.url()));
+                return stored(service, service.rescue(local.url()));
             } catch (RollcallException e) {
                 if (!members.hasData()) {
                     throw e;
@@ -115,7 +117,7 @@ final class MemberCare implements MembershipLoop.Actions {
             }
         }
         try {
-            return members.hasData() ? stored(members.rescueDatabase(service)) : Saved.ETCD_DOWN;
+            return members.hasData() ? stored(service, members.rescueDatabase(service)) : Saved.ETCD_DOWN;
         } catch (RollcallException e) {
             if (e.exit() != ExitCode.DATA) {
                 throw e;
@@ -125,9 +127,32 @@ final class MemberCare implements MembershipLoop.Actions {
         }
     }
 
-    private Saved stored(Optional<Backup> backup) {
+    /** There is no new backup if the store already has a usable one with the member's data. */
+    private Saved stored(BackupService service, Optional<Backup> backup) {
         backup.ifPresent(stored -> history.add("backup", "stored " + stored.key(), "done"));
-        return Saved.DONE;
+        return backup.isEmpty() || isUsable(service, backup.get()) ? Saved.DONE : Saved.UNVERIFIED;
+    }
+
+    private boolean isUsable(BackupService service, Backup backup) {
+        try {
+            return HistoryStore.of(service.store())
+                    .describe(backup)
+                    .filter(stored -> !stored.provenance().isSuspect())
+                    .isPresent();
+        } catch (RollcallException e) {
+            log.debug("cannot confirm that the backup is usable: " + e.getMessage());
+            return false;
+        }
+    }
+
+    @Override
+    public Quorum quorum() {
+        try {
+            return members.quorum();
+        } catch (RollcallException e) {
+            log.debug("cannot look up the other members' instances: " + e.getMessage());
+            return Quorum.MISSING;
+        }
     }
 
     @Override

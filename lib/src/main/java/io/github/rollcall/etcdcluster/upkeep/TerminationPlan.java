@@ -1,16 +1,19 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
+import io.github.rollcall.etcdcluster.MemberUpkeep.Quorum;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides when an instance that is being terminated may go. Normally its member leaves and the instance goes immediately. A member
- * that cannot leave is backed up, waits for replacements, and is backed up again at the end. One thread calls {@link #step}.
+ * that cannot leave is backed up, waits for replacements, and is backed up again at the end. It does not wait if the quorum is lost
+ * for good and the store has its data. One thread calls {@link #step}.
  */
 @NullMarked
 final class TerminationPlan {
@@ -22,6 +25,11 @@ final class TerminationPlan {
 
     /** The final backup is given up after etcd has failed to respond this many times. */
     private static final int CHECKS_UNTIL_DOWN = 5;
+
+    private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofSeconds(15);
+
+    /** One check without a quorum is normal while a second member joins. */
+    private static final int CHECKS_UNTIL_ADVICE = 2;
 
     /** The result of an attempt to leave. */
     enum Attempt {
@@ -37,12 +45,18 @@ final class TerminationPlan {
 
     /** The result of an attempt to take a final backup. */
     enum Saved {
-        /** The store has the member's data, or no store is configured. */
+        /** The store has a verified backup with the member's data. */
         DONE,
+        /** A retry would not help, but no usable backup is confirmed: no store is configured, or the member may be corrupt. */
+        UNVERIFIED,
         /** The local etcd does not respond, and its database file is missing or damaged. */
         ETCD_DOWN,
         /** The backup failed and can be retried. */
-        FAILED
+        FAILED;
+
+        boolean isFinished() {
+            return this == DONE || this == UNVERIFIED;
+        }
     }
 
     /** What happens to the instance after a step. */
@@ -63,6 +77,9 @@ final class TerminationPlan {
 
         /** Returns true only if Auto Scaling confirms a desired capacity of zero. */
         boolean isScaledToZero();
+
+        /** Returns {@link Quorum#LOST} only if EC2 confirms it. */
+        Quorum quorum();
     }
 
     private final Actions actions;
@@ -70,15 +87,18 @@ final class TerminationPlan {
     private final Instant start;
     private final Duration timeout;
     private final Log log = Log.of("leave");
-    private boolean isBackedUp;
+    private Saved firstBackup = Saved.FAILED;
     private boolean isAnnounced;
     private int failedChecks;
+    private Instant nextQuorumCheck;
+    private int checksWithoutQuorum;
 
     TerminationPlan(Actions actions, Duration timeout, InstantSource clock) {
         this.actions = actions;
         this.timeout = timeout;
         this.clock = clock;
         this.start = clock.instant();
+        this.nextQuorumCheck = start;
     }
 
     /**
@@ -108,8 +128,30 @@ final class TerminationPlan {
             log.info("this is the last member; waiting up to " + Durations.format(timeout)
                     + " for a replacement to join");
         }
-        if (attempt != Attempt.QUEUED && !isBackedUp) {
-            isBackedUp = actions.backUp() == Saved.DONE;
+        if (attempt != Attempt.QUEUED && !firstBackup.isFinished()) {
+            firstBackup = actions.backUp();
+        }
+        return attempt == Attempt.FAILED && !now.isBefore(nextQuorumCheck) ? checkQuorum(now) : Result.HOLD;
+    }
+
+    private Result checkQuorum(Instant now) {
+        nextQuorumCheck = now.plus(QUORUM_CHECK_INTERVAL);
+        Quorum quorum = actions.quorum();
+        // The first backup may be from a time when the cluster still accepted writes.
+        if (quorum == Quorum.LOST && firstBackup == Saved.DONE && actions.backUp() == Saved.DONE) {
+            log.warn(
+                    "releasing the instance, because the instances of all other members are terminated and no replacement can"
+                            + " join without a quorum. The store has this member's data, which --restore latest restores");
+            return Result.RELEASE;
+        }
+        checksWithoutQuorum = quorum == Quorum.PRESENT ? 0 : checksWithoutQuorum + 1;
+        if (checksWithoutQuorum == CHECKS_UNTIL_ADVICE) {
+            log.warn(
+                    "the cluster has no quorum, and this instance may have the last copy of its data; holding the termination until "
+                            + start.plus(timeout).truncatedTo(ChronoUnit.SECONDS)
+                            + ". Start the members that are only stopped. If a majority"
+                            + " is permanently gone, follow \"Recover from a lost quorum\" in docs/etcd-recovery.md before that time: stop"
+                            + " etcd, restore member/snap/db as a cluster of one member, and start etcd. The replacements then join");
         }
         return Result.HOLD;
     }
@@ -118,7 +160,7 @@ final class TerminationPlan {
         if (saved == Saved.FAILED && now.isBefore(start.plus(timeout))) {
             return Result.HOLD;
         }
-        if (saved == Saved.DONE) {
+        if (saved.isFinished()) {
             log.info("releasing the instance without removing its member; it still leaves if that becomes possible");
         } else {
             log.error("releasing the instance without a final backup: "

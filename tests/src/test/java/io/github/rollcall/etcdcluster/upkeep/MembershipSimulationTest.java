@@ -71,7 +71,8 @@ class MembershipSimulationTest {
                 case THE_LOCAL_MEMBER_STOPS -> node.own = node.own == RUNNING ? STOPPED : node.own;
                 case THE_LOCAL_MEMBER_STARTS -> node.startLocalMember();
                 case THE_STORE_RECOVERS -> node.saved = node.saved == Saved.FAILED ? Saved.DONE : node.saved;
-                case A_SECOND_NOTICE -> node.terminate(node.deadline().orElse(node.time.instant().plusSeconds(120)));
+                case A_SECOND_NOTICE ->
+                    node.terminate(node.deadline().orElse(node.time.instant().plusSeconds(120)));
             }
         }
     }
@@ -115,6 +116,7 @@ class MembershipSimulationTest {
         private boolean isReleased;
         private boolean isBackedUpInThisStep;
         private Instant lastUnableToLeave = start;
+        private Instant lastNeeded = start;
 
         Run(Scene scene, int changeAfter) {
             this.scene = scene;
@@ -167,12 +169,20 @@ class MembershipSimulationTest {
                     .filter(time -> !node.time.instant().isBefore(time.minusSeconds(45)))
                     .isPresent();
             check(
-                    isTimedOut() || (node.saved != Saved.FAILED && (isUrgent || node.isScaledToZero)),
+                    isTimedOut()
+                            || isSavedForGood()
+                            || (node.saved != Saved.FAILED && (isUrgent || node.isScaledToZero)),
                     "the hook is held while the member may have the last copy of the data");
+        }
+
+        private boolean isSavedForGood() {
+            return node.areOthersTerminated() && !node.hasQuorum() && node.saved == Saved.DONE;
         }
 
         private void afterStep() {
             Instant now = node.time.instant();
+            lastNeeded = isSavedForGood() ? lastNeeded : now;
+            check(isReleased || now.isBefore(lastNeeded.plus(REACTION)), "the hook is not held for a lost quorum");
             lastUnableToLeave = canLeave() ? lastUnableToLeave : now;
             check(now.isBefore(lastUnableToLeave.plus(REACTION)), "a member that can leave does not stay");
             check(

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdMaintenance;
+import io.github.rollcall.etcdcluster.MemberUpkeep.Quorum;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Attempt;
 import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Saved;
@@ -162,6 +163,13 @@ final class SimulatedNode implements MembershipLoop.Actions {
     public boolean isScaledToZero() {
         called("isScaledToZero");
         return isScaledToZero;
+    }
+
+    @Override
+    public Quorum quorum() {
+        Quorum result = hasQuorum() ? Quorum.PRESENT : areOthersTerminated() ? Quorum.LOST : Quorum.MISSING;
+        called("quorum");
+        return result;
     }
 
     @Override

@@ -2,12 +2,16 @@ package io.github.rollcall.etcdcluster.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcdcluster.MemberUpkeep.Quorum;
 import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Attempt;
 import io.github.rollcall.etcdcluster.upkeep.TerminationPlan.Saved;
+import io.github.rollcall.harness.InProcess;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when an instance that is being terminated is released. */
 class TerminationPlanTest implements TerminationPlan.Actions {
@@ -16,7 +20,9 @@ class TerminationPlanTest implements TerminationPlan.Actions {
     private Attempt attempt = Attempt.LAST_MEMBER;
     private Saved saved = Saved.DONE;
     private boolean isScaledToZero;
+    private Quorum quorum = Quorum.PRESENT;
     private int backups;
+    private int lookups;
     private final TerminationPlan departure = new TerminationPlan(this, Duration.ofHours(1), () -> now);
 
     @Test
@@ -83,6 +89,47 @@ class TerminationPlanTest implements TerminationPlan.Actions {
         assertThat(backups).isEqualTo(2);
     }
 
+    @Test
+    void theSoleSurvivorIsBackedUpAgainAndReleased() {
+        attempt = Attempt.FAILED;
+        quorum = Quorum.MISSING;
+        assertThat(isReleasedAt(0)).isFalse();
+        quorum = Quorum.LOST;
+        assertThat(isReleasedAt(14)).isFalse();
+        assertThat(lookups).isOne();
+        assertThat(isReleasedAt(15)).isTrue();
+        assertThat(backups).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MISSING, DONE", "LOST, UNVERIFIED", "LOST, FAILED", "LOST, ETCD_DOWN"})
+    void aPossibleLastCopyIsHeldAndTheRecoveryIsLoggedOnce(Quorum found, Saved result) {
+        attempt = Attempt.FAILED;
+        quorum = found;
+        saved = result;
+        String log = InProcess.logOf(() -> {
+            for (int second = 0; second < 3600; second += 10) {
+                assertThat(isReleasedAt(second)).isFalse();
+            }
+        });
+        assertThat(log).containsOnlyOnce("Recover from a lost quorum");
+        assertThat(backups == 1).isEqualTo(result.isFinished());
+        assertThat(isReleasedAt(3600)).isTrue();
+    }
+
+    /** A cluster that grows from one member to two has no quorum until the second one has started. */
+    @Test
+    void aShortLossOfTheQuorumNeedsNoRecovery() {
+        attempt = Attempt.FAILED;
+        String log = InProcess.logOf(() -> {
+            for (int check = 0; check < 6; check++) {
+                quorum = check % 2 == 0 ? Quorum.MISSING : Quorum.PRESENT;
+                assertThat(isReleasedAt(15 * check)).isFalse();
+            }
+        });
+        assertThat(log).isEmpty();
+    }
+
     private boolean isReleasedAt(int second) {
         now = Instant.EPOCH.plusSeconds(second);
         return departure.step(deadline) != TerminationPlan.Result.HOLD;
@@ -97,6 +144,12 @@ class TerminationPlanTest implements TerminationPlan.Actions {
     public Saved backUp() {
         backups++;
         return saved;
+    }
+
+    @Override
+    public Quorum quorum() {
+        lookups++;
+        return quorum;
     }
 
     @Override

@@ -131,6 +131,20 @@ class WatchTest {
     }
 
     @Test
+    void aMemberThatWasReleasedForSpotLeavesWhenAReplacementJoins() {
+        EtcdLab lab = lab(1);
+        Watcher old = watch(lab, lab.nodes().get(0)).start();
+        old.metadata.spotNotice("terminate", Instant.now().plusSeconds(40));
+        old.run.says("releasing the instance without removing its member");
+
+        Node replacement = lab.scale(2).get(0);
+        replacement.start();
+
+        old.run.says("leave done");
+        assertThat(lab.members()).extracting(EtcdMember::name).containsExactly(replacement.id);
+    }
+
+    @Test
     void standbyKeepsTheMemberAndALoneSurvivorIsBackedUp() {
         EtcdLab lab = lab(2);
         List<Node> nodes = lab.nodes();
@@ -166,9 +180,10 @@ class WatchTest {
         s3.putObject(request -> request.bucket(bucket).key(damaged), RequestBody.fromString("{"));
         Watcher watcher = watch(lab, survivor).start(store);
 
-        watcher.metadata.spotNotice("terminate", Instant.now().plusSeconds(30));
+        watcher.hooks.terminate();
 
-        watcher.run.says("saving its database file").says("releasing the instance without removing its member");
+        watcher.run.says("saving its database file").says("the instances of all other members are terminated");
+        eventually(all -> watcher.hooks.completions().contains("leave CONTINUE"));
         lab.retire(survivor);
         s3.deleteObject(request -> request.bucket(bucket).key(damaged));
         Node next = lab.scale(1).get(0);
