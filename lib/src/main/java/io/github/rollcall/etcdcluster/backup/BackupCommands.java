@@ -50,15 +50,15 @@ public final class BackupCommands {
 
     /** Prints the backups as a table, newest first. */
     public void printTable() {
-        BackupListing.table(list(), BackupCommands::print);
+        list().table(BackupCommands::print);
     }
 
     /** Prints the backups as a JSON array, newest first. */
     public void printJson() {
-        BackupListing.json(list(), BackupCommands::print);
+        list().json(BackupCommands::print);
     }
 
-    private List<Backup> list() {
+    private BackupListing list() {
         return attempts.retried(service::list);
     }
 

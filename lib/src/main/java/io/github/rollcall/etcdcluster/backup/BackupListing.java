@@ -1,20 +1,39 @@
 package io.github.rollcall.etcdcluster.backup;
 
 import com.google.gson.JsonObject;
+import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
+import io.github.rollcall.etcdcluster.backup.internal.history.History;
 import io.github.rollcall.tool.Printable;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Formats the output of {@code --list-backups} one backup at a time, because a store can hold more than fits into memory as text. */
+/**
+ * Formats the output of {@code --list-backups} one backup at a time, because a store can hold more than fits into memory as text.
+ *
+ * @param groups the name of each backup's Auto Scaling group, if it is known
+ */
 @NullMarked
-final class BackupListing {
+record BackupListing(List<Backup> backups, Map<Backup, String> groups) {
     private static final List<String> HEADER = List.of("TIME", "REVISION", "SIZE", "CLUSTER", "ETCD", "KEY");
 
-    private BackupListing() {}
+    /** Lists the backups by history and revision, newest first. */
+    static BackupListing of(Histories store) {
+        Map<Backup, String> groups = new HashMap<>();
+        for (History history : store.all()) {
+            if (history.group().isKnown()) {
+                Stream.concat(history.backups().stream(), history.suspects().stream())
+                        .forEach(backup -> groups.put(backup, history.group().name()));
+            }
+        }
+        return new BackupListing(store.newestFirst(), groups);
+    }
 
-    static void table(List<Backup> backups, Consumer<String> out) {
+    void table(Consumer<String> out) {
         int[] widths = HEADER.stream().mapToInt(String::length).toArray();
         for (Backup backup : backups) {
             List<String> cells = cells(backup);
@@ -26,7 +45,7 @@ final class BackupListing {
         backups.forEach(backup -> out.accept(line(cells(backup), widths)));
     }
 
-    static void json(List<Backup> backups, Consumer<String> out) {
+    void json(Consumer<String> out) {
         out.accept("[");
         String separator = "";
         for (Backup backup : backups) {
@@ -54,7 +73,7 @@ final class BackupListing {
         return line.toString().stripTrailing() + "\n";
     }
 
-    private static JsonObject object(Backup backup) {
+    private JsonObject object(Backup backup) {
         JsonObject object = new JsonObject();
         object.addProperty("time", backup.time().toString());
         object.addProperty("revision", backup.revision());
@@ -62,6 +81,7 @@ final class BackupListing {
         object.addProperty("cluster", backup.cluster());
         object.addProperty("etcdVersion", backup.etcdVersion());
         object.addProperty("key", backup.key());
+        object.addProperty("group", groups.get(backup));
         return object;
     }
 }

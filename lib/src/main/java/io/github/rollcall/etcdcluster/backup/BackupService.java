@@ -22,6 +22,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -229,21 +230,21 @@ public final class BackupService {
     }
 
     /** Returns all backups by history and revision, newest first. A role that may only list the store gets them by time. */
-    List<Backup> list() {
-        List<Backup> backups;
+    BackupListing list() {
+        BackupListing listing;
         try {
-            backups = reader.read().newestFirst();
+            listing = BackupListing.of(reader.read());
         } catch (RollcallException e) {
             if (e.isTransient()) {
                 throw e;
             }
-            backups = store.list();
+            listing = new BackupListing(store.list(), Map.of());
             log.info("sorting the backups by time: " + e.getMessage());
         }
-        if (backups.isEmpty()) {
+        if (listing.backups().isEmpty()) {
             log.info("there are no backups in " + store.url());
         }
-        return backups;
+        return listing;
     }
 
     /** The last copy of the data is saved even if a retry cannot make the store readable. */

@@ -85,7 +85,8 @@ class BackupCommandTest {
         assertThat(table.get(0)).matches("TIME +REVISION +SIZE +CLUSTER +ETCD +KEY");
         assertThat(table.get(1)).matches("\\S+Z +" + etcd.revision() + " +\\S+iB +\\p{XDigit}+ +3\\.\\S+ +" + second);
         assertThat(table.get(2)).endsWith(first);
-        assertThat(newest.keySet()).containsExactly("time", "revision", "size", "cluster", "etcdVersion", "key");
+        assertThat(newest.keySet())
+                .containsExactly("time", "revision", "size", "cluster", "etcdVersion", "key", "group");
         assertThat(newest.get("key").getAsString()).isEqualTo(second);
     }
 

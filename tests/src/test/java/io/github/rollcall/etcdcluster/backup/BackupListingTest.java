@@ -3,10 +3,14 @@ package io.github.rollcall.etcdcluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
+import io.github.rollcall.etcdcluster.backup.internal.history.MemoryStore;
+import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BackupListingTest {
@@ -16,7 +20,7 @@ class BackupListingTest {
     @Test
     void jsonIsNeverHeldInMemoryAsAWhole() {
         List<String> pieces = new ArrayList<>();
-        BackupListing.json(MANY, pieces::add);
+        new BackupListing(MANY, Map.of()).json(pieces::add);
 
         assertThat(pieces).allMatch(piece -> piece.length() < 1000);
         assertThat(JsonParser.parseString(String.join("", pieces)).getAsJsonArray())
@@ -24,9 +28,24 @@ class BackupListingTest {
     }
 
     @Test
+    void jsonNamesEachBackupsGroupIfItIsRecorded() {
+        MemoryStore store = new MemoryStore();
+        store.add(Instant.EPOCH, 1, 5, Provenance.NONE);
+        store.add(Instant.EPOCH, 2, 5, Provenance.of(Map.of("rollcall-group", "blue", "rollcall-history", "1")));
+        store.add(Instant.EPOCH, 3, 5, Provenance.of(Map.of("rollcall-group", "green", "rollcall-history", "2")));
+        StringBuilder json = new StringBuilder();
+
+        BackupListing.of(new HistoryReader(store).read()).json(json::append);
+
+        assertThat(JsonParser.parseString(json.toString()).getAsJsonArray())
+                .extracting(backup -> backup.getAsJsonObject().get("group").toString())
+                .containsExactly("\"green\"", "\"blue\"", "null");
+    }
+
+    @Test
     void theTableIsAlignedAndWrittenByLine() {
         List<String> lines = new ArrayList<>();
-        BackupListing.table(MANY, lines::add);
+        new BackupListing(MANY, Map.of()).table(lines::add);
 
         assertThat(lines)
                 .hasSize(1001)

@@ -167,7 +167,7 @@ class BackupRulesTest {
         assertThat(InProcess.logOf(() -> service.dryRun(List.of(url(1)))))
                 .contains(oldest.key())
                 .doesNotContain(newest.key());
-        assertThat(service.list()).containsExactly(newest, oldest);
+        assertThat(service.list().backups()).containsExactly(newest, oldest);
         assertThat(service.resolve("latest", Optional.of("etcd"))).isEqualTo(newest);
         assertThat(service.resolve(oldest.key(), Optional.empty())).isEqualTo(oldest);
         assertThatThrownBy(() -> service.resolve("missing.db", Optional.empty()))
@@ -179,7 +179,7 @@ class BackupRulesTest {
         scene.listingFailure = ExitCode.REFUSED;
         Backup backup = take();
         assertThat(provenance(backup).isNumbered()).isFalse();
-        assertThat(service.list()).containsExactly(backup);
+        assertThat(service.list().backups()).containsExactly(backup);
         assertThat(service.rescue(url(1))).isPresent();
 
         scene.listingFailure = ExitCode.UNAVAILABLE;
