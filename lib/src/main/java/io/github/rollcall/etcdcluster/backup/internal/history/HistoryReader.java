@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Reading a provenance costs one request, and a store can have tens of thousands of backups. The backups of each cluster ID are
  * therefore split into runs in which the revision does not go down. If both ends of a run belong to one history, so does the whole
  * run. Otherwise the run is bisected. A wrong clock can place a new history inside a run of an old one, so the most recent uploads
- * are always read. What has been read is kept for as long as the object is listed.
+ * are always read. A history that would be refused for lack of a region is searched for one. What has been read is kept for as long as the object is listed.
  */
 @NullMarked
 public final class HistoryReader {
@@ -59,6 +59,11 @@ public final class HistoryReader {
         runs.forEach(run -> description(run.get(0)));
         describeSharedClusterIds(contents.backups());
         Map<History.Id, RecordState> restores = restores(contents.records());
+        List<History> histories = histories(runs, restores);
+        return new Histories(findRegions(histories) ? histories(runs, restores) : histories, contents.others());
+    }
+
+    private List<History> histories(List<List<Backup>> runs, Map<History.Id, RecordState> restores) {
         Map<History.Id, List<Backup>> numbered = new HashMap<>();
         restores.keySet().forEach(id -> numbered.put(id, new ArrayList<>()));
         List<History> histories = new ArrayList<>();
@@ -82,7 +87,18 @@ public final class HistoryReader {
             }
         }
         numbered.forEach((id, backups) -> histories.add(history(id, backups, Optional.ofNullable(restores.get(id)))));
-        return new Histories(histories, contents.others());
+        return histories;
+    }
+
+    /** Reads further in each history whose region is needed, and returns true if that has revealed a region. */
+    private boolean findRegions(List<History> histories) {
+        boolean isFound = false;
+        for (History history : histories) {
+            isFound |= LegacyBackups.needsRegion(history, histories)
+                    && history.all()
+                            .anyMatch(backup -> provenance(backup).group().hasRegion());
+        }
+        return isFound;
     }
 
     /** Returns the provenance of one backup. */

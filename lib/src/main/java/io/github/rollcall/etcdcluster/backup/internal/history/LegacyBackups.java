@@ -39,6 +39,22 @@ final class LegacyBackups {
                 .orElse(recorded);
     }
 
+    /**
+     * Returns true if a history without a region follows the last history of a group with that name. It is then either that group's
+     * newest history or a namesake's. While nodes run different releases, any one of its backups can be the only one that shows which.
+     */
+    static boolean needsRegion(History history, List<History> all) {
+        if (history.group().hasRegion()) {
+            return false;
+        }
+        List<History> located = all.stream()
+                .filter(other -> other.group().hasRegion() && other.group().mayBe(history.group()))
+                .toList();
+        return located.stream().filter(earlier -> earlier.endedBefore(history)).anyMatch(earlier -> located.stream()
+                .noneMatch(later ->
+                        later.number() > earlier.number() && later.group().isSameAs(earlier.group())));
+    }
+
     /** Returns true if a history had its last backup before another one started. At least one of them has no number. */
     static boolean endedBefore(History history, History other) {
         if (history.newest()
