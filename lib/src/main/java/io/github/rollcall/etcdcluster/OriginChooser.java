@@ -199,8 +199,21 @@ final class OriginChooser {
                     new Decision.Wait(
                             "nothing is restored, because the member " + survivor.get() + " outside this group; a"
                                     + " restore would create a second cluster. Attach that instance to the group, or, if its data is"
-                                    + " obsolete, stop or terminate the instance"));
+                                    + " obsolete, stop or terminate the instance"
+                                    + (isCopy
+                                                    || source.group()
+                                                            .mayBe(surroundings
+                                                                    .requester()
+                                                                    .group())
+                                            ? ""
+                                            : resolver.howToCopy(backup))));
         }
+        listed.newerThan(backup)
+                .filter(newer -> choice instanceof RestoreChoice.Named)
+                .ifPresent(newer -> log.warn(
+                        "restoring an older backup",
+                        "--restore names " + backup.key() + ", but its cluster has the newer backup " + newer.describe()
+                                + "; unless you mean to go back, restore that backup instead"));
         if (source.group().isKnown()
                 && (isCopy
                         || source.group()

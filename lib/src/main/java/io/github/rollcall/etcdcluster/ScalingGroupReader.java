@@ -140,7 +140,7 @@ public final class ScalingGroupReader {
 
     /** Returns the group as a requester of a backup. Its region and account are known once it has been read. */
     Requester requester() {
-        return new Requester(GroupId.of(name(), arn), scaling.within(GroupFinder.TIMEOUT)::isLive);
+        return Requester.of(GroupId.of(name(), arn), scaling.within(GroupFinder.TIMEOUT));
     }
 
     private String ownGroup() {

@@ -224,6 +224,34 @@ class FoundingRulesTest extends ClusterScene {
                 .contains("missing.db");
     }
 
+    @ParameterizedTest(name = "{0} of cluster {1}")
+    @CsvSource({"etcd, 7, true", "moved, 7, true", "etcd, 8, false"})
+    void aRestoreByKeyNamesANewerBackupOfItsCluster(String group, long clusterId, boolean warns) {
+        Backup named = backupOf("etcd", 7);
+        Backup newer = backupOf(group, clusterId);
+        restore(named.key());
+        String log = InProcess.logOf(() -> chooser.fresh(view(A)));
+        assertThat(chooser.current()).isEqualTo(new Origin.FromBackup(named, bump));
+        assertThat(log.contains(newer.key())).as(log).isEqualTo(warns);
+
+        restore(newer.key());
+        assertThat(InProcess.logOf(() -> chooser.fresh(view(A)))).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"production, true", "etcd, false"})
+    void onlyAnotherGroupIsToldHowToStartACopy(String group, boolean isTold) {
+        node(D, null, "running");
+        Backup copy = backupOf(group, 7, started(4, D));
+        restore(copy.key());
+        ClusterView view = view(A);
+        leaderlessAt(D, 4);
+        String refusal = chooser.fresh(view).toString();
+        assertThat(refusal).contains("a second cluster");
+        assertThat(refusal.contains("--restore s3://backups/OTHER_PREFIX/" + copy.name()))
+                .isEqualTo(isTold);
+    }
+
     @Test
     void aRestoreIsRecordedOnceAndTheNextGetsAnotherId() {
         backupOf("etcd", 7);

@@ -44,6 +44,7 @@ class RestoreHistoryTest {
     @Test
     void goingBackTwiceStartsTwoHistoriesThatAreBackedUpAtOnce() {
         String good = lab.writeAndBackUp("/data/good");
+        lab.writeAndBackUp("/data/bad");
         Set<Long> clusters = new HashSet<>();
         for (String abandoned : List.of("/data/first", "/data/second")) {
             first.loseDisk();
@@ -57,6 +58,7 @@ class RestoreHistoryTest {
 
         // The instances are lost before the third history has a backup.
         first.loseDisk();
+        assertThat(lab.tool(first, "--restore", good, "--check").run().out()).contains(good + " is older than");
         lab.start(List.of(first), "--restore", good);
         lab.start(lab.loseEverything(1), "--restore", "latest");
         lab.assertEveryMemberHas("/data/good");

@@ -93,9 +93,9 @@ public final class AutoScalingReader {
         return response.autoScalingGroups().stream().findFirst();
     }
 
-    /** Returns true if a group with this name exists and is not being deleted. */
-    public boolean isLive(String name) {
-        return group(name).filter(found -> found.status() == null).isPresent();
+    /** Returns the group with this name, unless it does not exist or is being deleted. */
+    public Optional<AutoScalingGroup> liveGroup(String name) {
+        return group(name).filter(found -> found.status() == null);
     }
 
     private static Membership complete(AutoScalingInstanceDetails details) {

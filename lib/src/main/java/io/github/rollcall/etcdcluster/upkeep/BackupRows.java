@@ -10,6 +10,7 @@ import io.github.rollcall.etcdcluster.GroupChecks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.SpaceNeeded;
+import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
 import io.github.rollcall.etcdcluster.internal.check.BackupAge;
 import io.github.rollcall.etcdcluster.internal.check.BackupSize;
 import io.github.rollcall.etcdcluster.internal.check.DiskCheck;
@@ -18,6 +19,7 @@ import io.github.rollcall.etcdcluster.internal.check.StoreChecks;
 import io.github.rollcall.etcdcluster.internal.check.StoreChecks.Use;
 import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -99,7 +101,7 @@ final class BackupRows {
                         "backup",
                         listed,
                         any -> Optional.of(resolve(named.key(), Optional.empty())),
-                        found -> named(found.orElseThrow()))
+                        found -> toRestore(found.orElseThrow()))
                 : list.find("newest backup", nameOf(group).after(listed), this::latest, found -> newest(found, OLD));
         if (!choice.needsStore()) {
             list.report(
@@ -136,6 +138,25 @@ final class BackupRows {
             return newest(latest(group), old).orWarning("--restore latest would fail");
         } catch (RollcallException e) {
             return Finding.failed(e).orWarning("--restore latest would fail");
+        }
+    }
+
+    private Finding toRestore(Backup backup) {
+        return BackupSize.problem(backup)
+                .or(() -> newerThan(backup)
+                        .map(newer -> Finding.warning(
+                                backup.key() + " is older than " + newer.describe(),
+                                "restore the newer backup, unless you mean to go back")))
+                .orElseGet(() -> named(backup));
+    }
+
+    /** The rows of the store report a failure to read it. */
+    private Optional<Backup> newerThan(Backup backup) {
+        try {
+            return new HistoryReader(store).read().newerThan(backup);
+        } catch (RollcallException e) {
+            Log.of("check").trace(e);
+            return Optional.empty();
         }
     }
 

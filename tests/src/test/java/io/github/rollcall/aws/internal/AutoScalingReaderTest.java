@@ -68,18 +68,18 @@ class AutoScalingReaderTest {
         groups = null;
 
         assertUnknown(() -> reader.membership("i-1"));
-        assertUnknown(() -> reader.isLive("web"));
+        assertUnknown(() -> reader.liveGroup("web"));
     }
 
     @Test
     void aGroupIsLiveUntilItsDeletionBegins() {
-        assertThat(reader.isLive("web")).isFalse();
+        assertThat(reader.liveGroup("web")).isEmpty();
 
         groups = List.of(AutoScalingGroup.builder().build());
-        assertThat(reader.isLive("web")).isTrue();
+        assertThat(reader.liveGroup("web")).isPresent();
 
         groups = List.of(AutoScalingGroup.builder().status("Delete in progress").build());
-        assertThat(reader.isLive("web")).isFalse();
+        assertThat(reader.liveGroup("web")).isEmpty();
     }
 
     @Test

@@ -74,14 +74,13 @@ public final class ModelProduct implements ModelRelease {
 
     @Override
     public String restore(ModelBucket bucket, Site group, Set<String> existing) {
-        return ModelStore.answer(
-                () -> founder.latest(new ModelStore(bucket), new Requester(id(group), existing::contains)));
+        return ModelStore.answer(() -> founder.latest(new ModelStore(bucket), requester(group, existing)));
     }
 
     @Override
     public List<String> drillAndCheck(ModelBucket bucket, Site group, Set<String> existing) {
         ModelStore store = new ModelStore(bucket);
-        Requester requester = new Requester(id(group), existing::contains);
+        Requester requester = requester(group, existing);
         BackupService service = new BackupService(null, store, new RetentionRule.RecordedOnly(), new Groups() {
             @Override
             public Succession.Group of(List<EtcdMember> members) {
@@ -97,6 +96,12 @@ public final class ModelProduct implements ModelRelease {
         return List.of(
                 ModelStore.answer(() -> service.resolve("latest", name)),
                 ModelStore.answer(() -> service.latest(name).orElseThrow()));
+    }
+
+    private Requester requester(Site group, Set<String> existing) {
+        return new Requester(
+                id(group),
+                name -> existing.contains(name) ? Requester.GroupState.HAS_INSTANCES : Requester.GroupState.DELETED);
     }
 
     private GroupId id(Site group) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.etcdcluster.backup.ModelProduct;
+import io.github.rollcall.etcdcluster.model.ModelRelease.Member;
+import io.github.rollcall.etcdcluster.model.ModelRelease.Site;
 import io.github.rollcall.etcdcluster.model.StoreLife.Event;
 import io.github.rollcall.etcdcluster.model.StoreLife.Fault;
 import io.github.rollcall.etcdcluster.model.StoreLife.Version;
@@ -16,11 +18,13 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +76,22 @@ class ReleaseModelTest {
     @EnumSource(names = {"V0_3_0", "V0_4_0"})
     void storesThatVersion040WroteGiveTheRightData(Version first) {
         StoreModelTest.assertNoFaults(first, release040);
+    }
+
+    @Test
+    void aMixedFleetRestoresItsNewestBackup() {
+        ModelRelease product = ModelProduct.current();
+        Site group = new Site("prod", "us-east-1", "1");
+        ModelBucket bucket = new ModelBucket();
+        String newest = StoreModelTest.backUp(product, bucket, group, 1, 5);
+        release040.recordRestore(bucket, group, new Member(2, 5, "i-2"), newest);
+        for (int revision = 6; revision <= 11; revision++) {
+            newest = StoreModelTest.backUp(revision == 7 ? product : release040, bucket, group, 2, revision);
+        }
+
+        assertThat(release040.restore(bucket, group, Set.of())).isEqualTo(newest);
+        assertThat(product.restore(bucket, group, Set.of())).isEqualTo(newest);
+        assertThat(product.drillAndCheck(bucket, group, Set.of())).containsOnly(newest);
     }
 
     @ParameterizedTest

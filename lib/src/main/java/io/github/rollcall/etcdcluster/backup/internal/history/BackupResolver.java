@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester.GroupState;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
@@ -19,13 +20,17 @@ import org.jspecify.annotations.NullMarked;
  *   <li>A group gets its own newest history, unless a later one may have taken its place.
  *   <li>A group without a history gets the only history that nothing has replaced, unless the group of that history still exists.
  *   <li>The latest backup of a history has the highest revision. A history without backups has the one that it was restored from.
+ *   <li>No history is chosen while {@link MergedStores} finds a contradiction.
  * </ol>
  */
 @NullMarked
 public final class BackupResolver {
     public static final String LATEST = "latest";
 
-    private static final String CHOOSE = "; choose a backup from --list-backups, and pass its key instead of latest";
+    private static final String PASS_KEY =
+            "pass its key instead of latest. For a restore, every node needs the same --restore KEY;"
+                    + " with etcd-in-group.service, set it in ROLLCALL_START_OPTIONS in /etc/default/etcd-in-group";
+    private static final String CHOOSE = "; choose a backup from --list-backups, and " + PASS_KEY;
 
     private final Histories histories;
     private final Lineage lineage;
@@ -53,7 +58,14 @@ public final class BackupResolver {
         if (histories.all().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(newestData(own().map(this::withoutRivals).orElseGet(this::inherited)));
+        History chosen = own().map(this::withoutRivals).orElseGet(this::inherited);
+        List<History> contradicting = new MergedStores(histories, lineage, store).contradicting(chosen);
+        if (!contradicting.isEmpty()) {
+            throw ambiguous(
+                    Stream.concat(contradicting.stream(), Stream.of(chosen)).toList(),
+                    ". The numbers of these histories contradict each other, as they do after two stores were merged");
+        }
+        return Optional.of(newestData(chosen));
     }
 
     /** Returns the backup that a history was restored from, also in a store that has been copied since. */
@@ -74,6 +86,13 @@ public final class BackupResolver {
      */
     public boolean isCopy(Backup backup, Provenance provenance) {
         return histories.of(backup).isEmpty() && !provenance.group().mayBe(group);
+    }
+
+    /** Returns a sentence to append to a refusal. A copy in the group's own prefix cannot be told from a store that was moved. */
+    public String howToCopy(Backup backup) {
+        String bucket = store.url().replaceFirst("^(s3://[^/]+).*", "$1");
+        return ". To start a copy of a cluster that keeps running, keep its backup outside this group's prefix, and use --restore "
+                + bucket + "/OTHER_PREFIX/" + backup.name();
     }
 
     /** Returns the histories whose members must not be serving when the group restores a backup. */
@@ -100,10 +119,19 @@ public final class BackupResolver {
         List<History> rivals = lineage.all().stream()
                 .filter(other -> !other.equals(own) && isRival(own, other))
                 .toList();
-        if (!rivals.isEmpty()) {
-            throw ambiguous(Stream.concat(Stream.of(own), rivals.stream()).toList());
+        if (rivals.isEmpty()) {
+            return own;
         }
-        return own;
+        History likely = lineage.lastSuccessorOf(own);
+        GroupId successor = lineage.groupOf(likely);
+        throw ambiguous(
+                Stream.concat(Stream.of(likely, own), rivals.stream())
+                        .distinct()
+                        .toList(),
+                successor.name().equals(group.name())
+                        ? ""
+                        : ". The first backup is probably the right one, because " + successor.describe()
+                                + " continued this group's data");
     }
 
     /** Returns true if the other history may have newer data of the group. */
@@ -140,14 +168,28 @@ public final class BackupResolver {
                         throw ambiguous(List.of(local, only));
                     });
         }
-        if (owner.isKnown()
-                && !owner.name().equals(group.name())
-                && requester.exists().test(owner.name())) {
-            throw refusal(
-                    store.url() + " has no backup of this group, but " + only.describe() + ", and that group still"
-                            + " exists. Use one prefix per group. To take over that data, pass the backup's key instead of latest");
+        if (owner.isKnown() && !owner.name().equals(group.name())) {
+            checkIsDeleted(owner, only);
         }
         return only;
+    }
+
+    private void checkIsDeleted(GroupId owner, History history) {
+        GroupState state = requester.neighbors().apply(owner.name());
+        if (state == GroupState.DELETED) {
+            return;
+        }
+        String problem = store.url() + " has no backup of this group, but " + history.describe()
+                + ", and that group still exists";
+        if (state == GroupState.EMPTY) {
+            throw refusal(problem
+                    + " with no instances; delete that group if it is retired, and latest restores its data. Otherwise"
+                    + " choose a backup from --list-backups, and " + PASS_KEY);
+        }
+        throw refusal(problem
+                + "; use one prefix per group. To take over that data, stop that cluster, choose its last backup from"
+                + " --list-backups, and " + PASS_KEY
+                + history.newest().map(this::howToCopy).orElse(""));
     }
 
     /** Returns true if a group may have run in the requester's region and account before the owner of the newest history started. */
@@ -182,8 +224,13 @@ public final class BackupResolver {
     }
 
     private RollcallException ambiguous(List<History> candidates) {
+        return ambiguous(candidates, "");
+    }
+
+    private RollcallException ambiguous(List<History> candidates, String explanation) {
         return refusal("cannot tell which backup in " + store.url() + " is this group's newest: "
-                + candidates.stream().map(History::describe).collect(Collectors.joining(", and ")) + CHOOSE);
+                + candidates.stream().map(History::describe).collect(Collectors.joining(", and ")) + explanation
+                + CHOOSE);
     }
 
     private static RollcallException refusal(String message) {

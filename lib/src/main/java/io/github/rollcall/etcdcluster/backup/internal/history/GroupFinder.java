@@ -40,7 +40,7 @@ public final class GroupFinder implements Groups {
 
     @Override
     public Requester requester(String name) {
-        return new Requester(described(name).orElseGet(() -> GroupId.named(name)), scaling::isLive);
+        return Requester.of(described(name).orElseGet(() -> GroupId.named(name)), scaling);
     }
 
     /** Returns the name of an instance's group, or empty if it is in none. */

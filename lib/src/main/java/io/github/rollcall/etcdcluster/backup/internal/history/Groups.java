@@ -16,7 +16,7 @@ public interface Groups {
 
         @Override
         public Requester requester(String name) {
-            return new Requester(GroupId.named(name), Requester.NO_GROUP.exists());
+            return new Requester(GroupId.named(name), Requester.NO_GROUP.neighbors());
         }
     };
 

@@ -67,6 +67,16 @@ public record Histories(List<History> all, List<String> otherObjects) {
         return newest(history -> history.has(backup.key()));
     }
 
+    /** Returns the newest backup of a backup's cluster, unless that is the backup itself. The cluster may have changed its group. */
+    public Optional<Backup> newerThan(Backup backup) {
+        return of(backup).stream()
+                .flatMap(source -> all.stream()
+                        .filter(history -> history.number() >= source.number() && history.isSameClusterAs(source)))
+                .flatMap(history -> history.newest().stream())
+                .max(History.DATA_ORDER)
+                .filter(newest -> History.DATA_ORDER.compare(newest, backup) > 0);
+    }
+
     /** Returns true if a history without backups was restored from this backup, which is therefore its only data. */
     public boolean isOnlyDataOfAHistory(Backup backup) {
         return all.stream()

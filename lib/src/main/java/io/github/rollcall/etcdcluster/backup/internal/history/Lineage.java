@@ -56,6 +56,19 @@ final class Lineage {
         return mayContinue(later, earlier) && earlier.endedBefore(later);
     }
 
+    /** Returns the history that has taken the place of this one in the same region and account, directly or through others. */
+    History lastSuccessorOf(History history) {
+        History last = history;
+        for (History later : all) {
+            if (groupOf(later).isKnown()
+                    && !groupOf(later).isElsewhereThan(groupOf(history))
+                    && replaces(later, last)) {
+                last = later;
+            }
+        }
+        return last;
+    }
+
     /** Returns true if a restore started the later history, from a backup of the earlier one. */
     boolean isRestoredFrom(History later, History earlier) {
         return parents.containsKey(later) && parents.get(later).equals(earlier);

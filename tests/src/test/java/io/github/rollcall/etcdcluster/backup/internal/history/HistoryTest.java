@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.internal.history.Requester.GroupState;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Group;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Source;
 import io.github.rollcall.etcdcluster.internal.start.Origin;
@@ -12,6 +13,7 @@ import io.github.rollcall.etcdcluster.internal.start.RestorePlans;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how backups are sorted into histories, and which backup is a group's latest. */
 class HistoryTest {
     private final MemoryStore store = new MemoryStore();
-    private final Set<String> existingGroups = new HashSet<>();
+    private final Map<String, GroupState> existingGroups = new HashMap<>();
     private Instant now = Instant.parse("2020-01-01T00:00:00Z");
 
     @Test
@@ -78,8 +80,11 @@ class HistoryTest {
     @Test
     void aNewGroupContinuesADeletedGroupButNotAnExistingOne() {
         Backup blue = backUp("blue", 1, 5);
-        existingGroups.add("blue");
-        assertRefused("green", "that group still exists");
+        existingGroups.put("blue", GroupState.HAS_INSTANCES);
+        assertRefused("green", "that group still exists", "every node", "s3://backups/OTHER_PREFIX/" + blue.name());
+        assertThatThrownBy(() -> latest("green")).hasMessageNotContaining("delete");
+        existingGroups.put("blue", GroupState.EMPTY);
+        assertRefused("green", "that group still exists", "no instances", "delete that group");
 
         existingGroups.clear();
         assertThat(latest("green")).isEqualTo(blue);
@@ -89,6 +94,46 @@ class HistoryTest {
                 .isEmpty();
         assertThat(latest("red")).isEqualTo(green);
         assertRefused("blue", blue.key(), green.key());
+    }
+
+    @Test
+    void aRefusalNamesTheLikelyKeyFirstAndSaysWhereToPutIt() {
+        Backup blue = backUp("blue", 1, 5);
+        restore("green", 2, blue);
+        Backup green = backUp("green", 2, 6);
+        assertRefusedInOrder(
+                "blue",
+                green.key(),
+                blue.key(),
+                "green in us-east-1 continued",
+                "every node",
+                "ROLLCALL_START_OPTIONS");
+
+        restore("red", 3, green);
+        Backup red = backUp("red", 3, 7);
+        assertRefusedInOrder("blue", red.key(), blue.key(), "red in us-east-1 continued");
+    }
+
+    @Test
+    void aRestoreInAnotherRegionIsNotCalledTheLikelyOne() {
+        Backup prod = backUp("prod", 1, 5);
+        restore("prod@eu-west-1", 2, prod);
+        Backup test = backUp("prod@eu-west-1", 2, 6);
+
+        assertRefusedInOrder("prod", prod.key(), test.key());
+        assertThatThrownBy(() -> latest("prod")).hasMessageNotContaining("continued");
+    }
+
+    @Test
+    void aRegionIsNotSearchedForOnceTheGroupHasALaterBackup() {
+        backUp("prod", 1, 5);
+        Provenance old = Provenance.of(Map.of("rollcall-group", "prod", "rollcall-history", "2"));
+        IntStream.range(0, 500).forEach(i -> store.add(now.plusSeconds(i), 2, i, old));
+        Backup newest = backUp("prod", 3, 1);
+        store.descriptionsRead = 0;
+
+        assertThat(latest("prod")).isEqualTo(newest);
+        assertThat(store.descriptionsRead).isLessThan(10);
     }
 
     @Test
@@ -358,9 +403,16 @@ class HistoryTest {
 
     private Backup latest(String group) {
         return new BackupResolver(
-                        histories(), store, new Requester(id(group), existingGroups::contains), now.plusSeconds(600))
+                        histories(),
+                        store,
+                        new Requester(id(group), name -> existingGroups.getOrDefault(name, GroupState.DELETED)),
+                        now.plusSeconds(600))
                 .latest()
                 .orElseThrow();
+    }
+
+    private void assertRefusedInOrder(String group, String... words) {
+        assertThatThrownBy(() -> latest(group)).message().containsSubsequence(words);
     }
 
     private void assertRefused(String group, String... words) {

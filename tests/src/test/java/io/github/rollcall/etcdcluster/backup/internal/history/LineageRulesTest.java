@@ -104,7 +104,7 @@ class LineageRulesTest {
     }
 
     private BackupResolver resolver(Histories histories, String group) {
-        return new BackupResolver(histories, store, new Requester(group(group), name -> false), NOW);
+        return new BackupResolver(histories, store, new Requester(group(group), Requester.NO_GROUP.neighbors()), NOW);
     }
 
     private static String clusters(List<History> histories) {
@@ -137,6 +137,23 @@ class LineageRulesTest {
             # A restored cluster has the data that it was restored from, until any version backs it up.
             1 outside; 2 g=a h=1 from=0 record       | a    | 0
             1; 2 g=a h=1 from=0 record; 3 g=b h=2 record; 2 | a | 3
+            # One backup in the middle of a history can be the only one that records the region.
+            1 g=a@us h=1; 2 g=a h=2; 2 g=a@us h=2; 2 g=a h=2; 2 g=a h=2; 2 g=a h=2; 2 g=a h=2 | a@us | 6
+            1 g=a@us h=1; 2 g=a h=2; 2 g=a h=2; 2 g=a h=2; 2 g=a h=2; 2 g=a h=2; 2 g=a h=2    | a@us | refused 0 6
+            # Two stores were merged, so a history with a lower number can continue the one with the highest number.
+            2 g=a@us h=1 outside; 2 g=a@us h=2 from=0; 2 g=a@us h=1 t=-9         | a@us | refused 1 2
+            2 g=a@us h=1 outside; 2 g=a@us h=2 from=0; 2 g=a@us h=1 t=-9         | c@us | refused 1 2
+            1 g=a@us h=1; 2 g=a@us h=2; 2 g=a@us h=1 t=-9                        | a@us | refused 1 2
+            2 g=a@us h=2; 3 g=a@us h=1 from=0 t=-9                               | a@us | refused 0 1
+            1 g=a@us h=1; 2 g=a@us h=2; 3 g=a@us h=1                             | a@us | refused 1 2
+            1 outside; 2 g=a@us h=3 from=0; 2 g=a@us h=1 r=20; 3 g=a@us h=2 from=2 | a@us | refused 1 3
+            # These numbers do not contradict each other, or the newer data has the higher number.
+            1 g=a@us h=1; 2 g=a@us h=2 from=0; 2 g=a@us h=1 r=20                 | a@us | 1
+            1 g=a@us h=1; 2 g=a@us h=1; 3 g=a@us h=2                             | a@us | 2
+            1 g=a@us h=1 r=90 t=90; 1 g=a@us h=2                                 | a@us | 1
+            1 g=a@us h=1 r=90 m=1:x; 2 g=a@us h=1 t=-9; 1 g=a@us h=2 m=1:y       | a@us | 2
+            2 g=a@us h=2; 3 g=b@us h=1 from=0                                    | a@us | 0
+            1; 2 g=a@us h=1 from=0; 1 g=a@us h=2                                 | a@us | 2
             """)
     void latestIsTheGroupsNewestDataOrARefusal(String objects, String group, String expected) {
         String result;
