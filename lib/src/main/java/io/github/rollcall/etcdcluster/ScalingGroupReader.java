@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -43,6 +44,7 @@ public final class ScalingGroupReader {
     private final AutoScalingReader scaling;
     private final Supplier<Ec2Client> ec2;
     private final String instanceId;
+    private final boolean isOwnGroup;
     private final LongSupplier nanoTime;
 
     /** Of all instances that were asked for by id: in another VPC an address is another's. */
@@ -66,6 +68,7 @@ public final class ScalingGroupReader {
         this.ec2 = ec2;
         this.name = name;
         this.instanceId = instanceId;
+        this.isOwnGroup = name == null;
         this.nanoTime = nanoTime;
     }
 
@@ -131,11 +134,21 @@ public final class ScalingGroupReader {
     }
 
     private AutoScalingGroup describe() {
-        return scaling.group(name)
-                .orElseThrow(() -> new RollcallException(
-                        ExitCode.CONFIG,
-                        "there is no Auto Scaling group '" + name + "' in this region: check --asg",
-                        new NoSuchElementException()));
+        Optional<AutoScalingGroup> found = scaling.group(name);
+        if (isOwnGroup
+                && found.stream().flatMap(group -> group.instances().stream()).noneMatch(i -> i.instanceId()
+                        .equals(instanceId))) {
+            // The instance may have been attached to another group. While it is in none, its last group applies.
+            String current = scaling.membership(instanceId)
+                    .map(AutoScalingReader.Membership::group)
+                    .orElse(name);
+            found = current.equals(name) ? found : scaling.group(current);
+            name = current;
+        }
+        return found.orElseThrow(() -> new RollcallException(
+                ExitCode.CONFIG,
+                "there is no Auto Scaling group '" + name + "' in this region: check --asg",
+                new NoSuchElementException()));
     }
 
     /** Returns the group as a requester of a backup. Its region and account are known once it has been read. */

@@ -11,6 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesRequest;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesResponse;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesResponse;
@@ -104,6 +106,53 @@ class ScalingGroupReaderTest {
                 .read();
 
         assertThat(group.whyIncomplete() == null).isEqualTo(isComplete);
+    }
+
+    /** The instance starts in the group blue, and is then detached. */
+    @ParameterizedTest(name = "--asg {0}, moved to {1}, blue is deleted: {2}")
+    @CsvSource({", green, false, green", ", green, true, green", ", , false, blue", "blue, green, false, blue"})
+    void anInstanceIsFollowedToItsNewGroup(String option, String destination, boolean isDeleted, String expected) {
+        class Moving extends Client implements AutoScalingClient {
+            String own = "blue";
+            int lookups;
+
+            @Override
+            public DescribeAutoScalingInstancesResponse describeAutoScalingInstances(
+                    DescribeAutoScalingInstancesRequest request) {
+                lookups++;
+                DescribeAutoScalingInstancesResponse.Builder response = DescribeAutoScalingInstancesResponse.builder();
+                return own == null
+                        ? response.autoScalingInstances(List.of()).build()
+                        : response.autoScalingInstances(i -> i.instanceId(ClusterScene.A)
+                                        .autoScalingGroupName(own)
+                                        .lifecycleState("InService"))
+                                .build();
+            }
+
+            @Override
+            public DescribeAutoScalingGroupsResponse describeAutoScalingGroups(
+                    DescribeAutoScalingGroupsRequest request) {
+                if (request.autoScalingGroupNames().get(0).equals(own)) {
+                    return new Scaling().describeAutoScalingGroups(request);
+                }
+                DescribeAutoScalingGroupsResponse.Builder response = DescribeAutoScalingGroupsResponse.builder();
+                return isDeleted
+                        ? response.autoScalingGroups(List.of()).build()
+                        : response.autoScalingGroups(g -> g.desiredCapacity(0)).build();
+            }
+        }
+        Moving scaling = new Moving();
+        ScalingGroupReader reader = new ScalingGroupReader(
+                () -> scaling, () -> new Ec2(ClusterScene::address), option, ClusterScene.A, () -> 0);
+        reader.read();
+        reader.refresh();
+        assertThat(reader.read().name()).isEqualTo("blue");
+        assertThat(scaling.lookups).isEqualTo(option == null ? 1 : 0);
+
+        scaling.own = destination;
+        reader.refresh();
+
+        assertThat(reader.read().name()).isEqualTo(expected);
     }
 
     @Test
