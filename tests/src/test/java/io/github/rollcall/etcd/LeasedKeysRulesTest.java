@@ -209,6 +209,120 @@ class LeasedKeysRulesTest extends SimulatedEtcd {
     }
 
     @Test
+    void anEtcdThatOnlyRenewsKeepsTheOldKeysBeyondTheTtl() {
+        desire(BOTH);
+        server.refuse("Txn", TIMED_OUT);
+        server.refuse("LeaseGrant", TIMED_OUT);
+        desire(Map.of("/a", "changed"));
+        pass(40);
+        assertThat(server.content()).isEqualTo(BOTH);
+        server.recover();
+        pass(10);
+        assertSettled(Map.of("/a", "changed"));
+        assertThat(keys.losses()).isZero();
+    }
+
+    @Test
+    void aDeletedKeyIsOutOfSyncUntilItIsWrittenAgain() {
+        desire(BOTH);
+        server.refuse("Txn", TIMED_OUT);
+        server.delete("/a");
+        pass(10);
+        assertThat(keys.isInSync()).isFalse();
+        pass(10);
+        assertThat(keys.isInSync()).isFalse();
+        server.recover();
+        pass(10);
+        assertSettled(BOTH);
+    }
+
+    @Test
+    void anAcceptedDeletionOutlastsALostLease() {
+        desire(BOTH);
+        onDeletion = () -> keys.setDesired(Map.of("/b", "2"));
+        server.delete("/a");
+        pass(10);
+        server.loseLeases();
+        pass(20);
+        assertSettled(Map.of("/b", "2"));
+        desire(BOTH);
+        assertSettled(BOTH);
+    }
+
+    @Test
+    void aDeletionDuringALongOutageIsStillReported() {
+        desire(BOTH);
+        onDeletion = () -> keys.setDesired(Map.of());
+        server.refuse("LeaseKeepAlive", TIMED_OUT);
+        server.delete("/a");
+        pass(21);
+        assertThat(keys.isInSync()).isFalse();
+        server.recover();
+        pass(8);
+        assertThat(deletions).containsExactly(Map.of("/a", "1"));
+        assertThat(server.content()).isEmpty();
+        assertThat(keys.isInSync()).isTrue();
+    }
+
+    @Test
+    void aKeyIsLeftToAnotherHolderUntilItIsDesiredAgain() {
+        desire(BOTH);
+        Map<String, String> theirs = Map.of("/a", "theirs");
+        LeasedKeys other = anotherHolder(theirs);
+        pass(20);
+        assertThat(server.content()).isEqualTo(Map.of("/a", "theirs", "/b", "2"));
+        desire(Map.of());
+        assertThat(server.content()).isEqualTo(theirs);
+        desire(BOTH);
+        pass(20);
+        assertThat(server.content()).isEqualTo(BOTH);
+        desire(Map.of());
+        pass(10);
+        assertThat(server.content()).isEqualTo(theirs);
+        assertThat(other.losses()).isZero();
+    }
+
+    @Test
+    void twoHoldersOfTheSameKeysDoNotFight() {
+        desire(BOTH);
+        Map<String, String> theirs = Map.of("/a", "theirs", "/b", "2");
+        LeasedKeys other = anotherHolder(theirs);
+        pass(10);
+        etcd.ask(client -> client.getLeaseClient().revoke(keys.id()));
+        pass(20);
+        assertThat(keys.losses()).isOne();
+        assertThat(server.content()).isEqualTo(theirs);
+
+        server.loseLeases();
+        pass(20);
+        int writes = count("Txn");
+        pass(40);
+        assertThat(count("Txn")).isEqualTo(writes);
+        assertThat(server.content()).containsOnlyKeys("/a", "/b");
+        assertThat(List.of(keys.isInSync(), other.isInSync())).containsOnly(true);
+    }
+
+    @Test
+    void oneRequestFindsAllKeysThatAnotherClientHasTaken() {
+        Map<String, String> many = new HashMap<>();
+        while (many.size() < 300) {
+            many.put("/p/" + many.size(), "");
+        }
+        desire(many);
+        many.keySet().forEach(key -> server.write(key, "theirs"));
+        int renewals = count("LeaseKeepAlive");
+        pass(40);
+        assertThat(count("Range")).isBetween(1, count("LeaseKeepAlive") - renewals);
+    }
+
+    private LeasedKeys anotherHolder(Map<String, String> desired) {
+        LeasedKeys other = new LeasedKeys(etcd, "other", TTL, TTL, () -> {}, () -> {});
+        other.setDesired(desired);
+        pass(0);
+        return other;
+    }
+
+    @Test
     void aWriteWhoseResponseWasLostLeavesNothingBehind() {
         server.loseResponse("Txn");
         desire(BOTH);

@@ -17,14 +17,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** {@link LeasedKeys}: what it guarantees, on real etcd. */
+/** {@link LeasedKeys}: what it guarantees, on real etcd. {@link LeasedKeysRulesTest} has the cases that need time to pass. */
 @Order(2)
 class LeasedKeysTest extends EtcdScene {
     private static final Duration TTL = Duration.ofSeconds(3);
@@ -45,18 +44,7 @@ class LeasedKeysTest extends EtcdScene {
 
     /** Lost after ten seconds of silence. */
     private static LeasedKeys longLease(EtcdConnection client) {
-        return longLease(client, () -> {});
-    }
-
-    private static LeasedKeys longLease(EtcdConnection client, Runnable deleted) {
-        return new LeasedKeys(client, "web", Duration.ofSeconds(15), LOOK, deleted, () -> {});
-    }
-
-    /** The same, which wants nothing more once another client has deleted a key. */
-    private static LeasedKeys yielding(EtcdConnection client) {
-        AtomicReference<LeasedKeys> itself = new AtomicReference<>();
-        itself.set(longLease(client, () -> itself.get().setDesired(Map.of())));
-        return itself.get();
+        return new LeasedKeys(client, "web", Duration.ofSeconds(15), LOOK, () -> {}, () -> {});
     }
 
     private void awaitKeys(Map<String, String> keys) {
@@ -97,12 +85,14 @@ class LeasedKeysTest extends EtcdScene {
     @Test
     void keysComeInOneTransactionAndARefreshWritesNothing() {
         EtcdWatcher watcher = closed(EtcdWatcher.of(etcd, "/p/"));
-        LeasedKeys lease = longLease(client());
+        EtcdProxy proxy = closed(EtcdProxy.before(etcd));
+        LeasedKeys lease = longLease(connect(proxy.url()));
 
         lease.setDesired(KEYS);
         awaitOrder(lease);
         long revision = etcd.revision();
-        await().during(Duration.ofSeconds(6)).until(() -> etcd.all("/p/").equals(KEYS));
+        int renewals = proxy.done("lease/keepalive");
+        await().until(() -> proxy.done("lease/keepalive") >= renewals + 2);
 
         assertThat(watcher.now()).isEqualTo(new TreeMap<>(KEYS));
         assertThat(watcher.events()).hasSize(2);
@@ -152,20 +142,6 @@ class LeasedKeysTest extends EtcdScene {
     }
 
     @Test
-    void anEtcdThatOnlyRenewsKeepsWhatIsThere() {
-        EtcdProxy proxy = closed(EtcdProxy.before(etcd));
-        LeasedKeys lease = held(longLease(connect(proxy.url())), KEYS);
-
-        IntStream.range(0, 200).forEach(n -> proxy.loseRequest("kv/txn").loseRequest("lease/grant"));
-        lease.setDesired(Map.of("/p/web/80/host", "10.0.0.2"));
-        await().during(Duration.ofSeconds(16)).until(() -> etcd.all("/p/").equals(KEYS));
-        proxy.heal();
-
-        awaitKeys(Map.of("/p/web/80/host", "10.0.0.2"));
-        assertThat(lease.losses()).isZero();
-    }
-
-    @Test
     void aWriteInDoubtIsNotDoneAfterItsSuccessor() {
         EtcdProxy proxy = closed(EtcdProxy.before(etcd));
         LeasedKeys lease = held(longLease(connect(proxy.url())), Map.of("/p/a", "1"));
@@ -201,28 +177,6 @@ class LeasedKeysTest extends EtcdScene {
     }
 
     @Test
-    void keysThatSomebodyRemovesAreBackOrStayAway() {
-        EtcdConnection client = client();
-        LeasedKeys back = longLease(client);
-        LeasedKeys away = yielding(client);
-        back.setDesired(Map.of("/p/back", "1"));
-        away.setDesired(Map.of("/p/away", "1"));
-        awaitKeys(Map.of("/p/back", "1", "/p/away", "1"));
-
-        client.transaction().delete("/p/back").commit();
-        client.transaction().delete("/p/away").commit();
-
-        await().during(LOOK.multipliedBy(3)).until(() -> etcd.all("/p/").equals(Map.of("/p/back", "1")));
-        etcd.kill();
-        etcd.loseData();
-        etcd.startAgain();
-        awaitKeys(Map.of("/p/back", "1"));
-        await().during(LOOK.multipliedBy(3)).until(() -> etcd.all("/p/").equals(Map.of("/p/back", "1")));
-        away.setDesired(Map.of("/p/away", "2"));
-        awaitKeys(Map.of("/p/back", "1", "/p/away", "2"));
-    }
-
-    @Test
     void whatIsPutOrRemovedIsTold() throws InterruptedException {
         AtomicReference<LeasedKeys> itself = new AtomicReference<>();
         BlockingQueue<Boolean> told = new LinkedBlockingQueue<>();
@@ -241,104 +195,6 @@ class LeasedKeysTest extends EtcdScene {
 
         assertThat(told.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(told).isEmpty();
-    }
-
-    @Test
-    void aDeletedKeyIsMissingUntilItIsRestored() {
-        EtcdProxy proxy = closed(EtcdProxy.before(etcd));
-        LeasedKeys lease = held(longLease(connect(proxy.url())), KEYS);
-
-        IntStream.range(0, 200).forEach(n -> proxy.loseRequest("kv/txn"));
-        client().transaction().delete("/p/web/80/port").commit();
-        await().during(LOOK.multipliedBy(2)).until(() -> !lease.isInSync());
-        proxy.heal();
-
-        awaitKeys(KEYS);
-        awaitOrder(lease);
-    }
-
-    @Test
-    void aKeyIsLeftToAnotherClientUntilItIsGoneOrDesiredAgain() {
-        LeasedKeys lease = held(longLease(client()), KEYS);
-        Map<String, String> host = Map.of("/p/web/80/host", "10.0.0.2");
-        LeasedKeys other = held(longLease(client()), host);
-        Map<String, String> both = Map.of("/p/web/80/host", "10.0.0.2", "/p/web/80/port", "8080");
-        await().during(LOOK.multipliedBy(2)).until(() -> etcd.all("/p/").equals(both));
-
-        lease.setDesired(Map.of());
-        awaitKeys(host);
-        lease.setDesired(KEYS);
-        awaitKeys(KEYS);
-        await().during(LOOK.multipliedBy(2)).until(() -> etcd.all("/p/").equals(KEYS));
-
-        lease.setDesired(Map.of());
-        awaitKeys(host);
-        assertThat(other.losses()).isZero();
-    }
-
-    @Test
-    void aDeletedKeyStaysAwayAlsoAfterALongSilence() {
-        EtcdProxy proxy = closed(EtcdProxy.before(etcd));
-        LeasedKeys lease = held(yielding(connect(proxy.url())), KEYS);
-        EtcdConnection other = client();
-
-        IntStream.range(0, 200).forEach(n -> proxy.loseRequest("lease/keepalive"));
-        other.transaction().delete("/p/web/80/port").commit();
-        long id = lease.id();
-        await().until(() -> {
-            other.ask(c -> c.getLeaseClient().keepAliveOnce(id));
-            return !lease.isInSync();
-        });
-        proxy.heal();
-
-        awaitKeys(Map.of());
-        await().during(LOOK.multipliedBy(3)).until(() -> etcd.all("/p/").isEmpty() && lease.isInSync());
-    }
-
-    @Test
-    void keysThatWentWithTheirLeaseWereNotDeleted() {
-        EtcdServer other = etcd();
-        EtcdProxy proxy = closed(EtcdProxy.before(etcd));
-        LeasedKeys lease = held(yielding(connect(proxy.url())), KEYS);
-
-        // After that renewal is done, and before it is looked for the keys.
-        proxy.meanwhile("lease/keepalive", () -> proxy.turnTo(other));
-
-        await().until(() -> other.all("/p/").equals(new TreeMap<>(KEYS)));
-        assertThat(lease.losses()).isOne();
-    }
-
-    @Test
-    void twoThatWantTheSameKeysDoNotFight() {
-        LeasedKeys one = held(lease(client()), KEYS);
-        LeasedKeys two = held(lease(client()), Map.of("/p/web/80/host", "10.0.0.2", "/p/web/80/port", "8080"));
-        await().during(LOOK.multipliedBy(2)).until(() -> etcd.all("/p/").containsValue("10.0.0.2"));
-
-        // The lease of the one that has no key any more is lost alone, then both with all that etcd has.
-        revoke(one.id());
-        await().until(() -> one.losses() == 1 && one.isInSync());
-        await().during(LOOK.multipliedBy(2)).until(() -> etcd.all("/p/").containsValue("10.0.0.2"));
-        etcd.kill();
-        etcd.loseData();
-        etcd.startAgain();
-        await().ignoreExceptions().until(() -> etcd.all("/p/").size() == 2 && one.isInSync() && two.isInSync());
-
-        AtomicLong revision = new AtomicLong();
-        await().during(LOOK.multipliedBy(4)).until(() -> revision.getAndSet(etcd.revision()) == etcd.revision());
-    }
-
-    @Test
-    void howeverManyKeysAnotherClientHasTakenOneRequestFindsThem() {
-        Map<String, String> many = IntStream.range(0, 300).boxed().collect(Collectors.toMap(n -> "/p/" + n, n -> "v"));
-        EtcdProxy proxy = closed(EtcdProxy.before(etcd));
-        held(longLease(connect(proxy.url())), many);
-        held(longLease(client()), many);
-        int renewed = proxy.done("lease/keepalive");
-        int asked = proxy.done("kv/range");
-
-        await().until(() -> proxy.done("lease/keepalive") >= renewed + 4);
-
-        assertThat(proxy.done("kv/range") - asked).isLessThan(6);
     }
 
     @Test
