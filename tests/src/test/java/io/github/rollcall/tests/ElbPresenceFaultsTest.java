@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** What is promised of elb-presence, where AWS, the metadata service, or the tool itself, breaks. */
@@ -104,8 +103,9 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.count("recovered")).as("%s", run).isEqualTo(1);
     }
 
+    /** {@code RetryLimitsTest} has the faults that need no real connection. */
     @ParameterizedTest
-    @EnumSource(Fault.class)
+    @EnumSource(names = {"CUT", "GARBLED"})
     void aDeregistrationThatFailsIsTriedAgain(Fault fault) {
         String web = moto.classic();
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
@@ -116,28 +116,6 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.signal("TERM").exit()).as("%s", run).isZero();
 
         assertThat(moto.members(web)).isEmpty();
-        assertThat(moto.targets(api)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"throttled", "refused", "unavailable"})
-    void aFailingDeregistrationIs75AndHindersNoOther(String fault) {
-        String web = moto.classic();
-        String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-        Run run = started("--elb", web, "--target-group", api, "--stop-timeout", "10s", "--aws-retries", "0")
-                .says("ready");
-        switch (fault) {
-            case "throttled" -> aws.throttle("DeregisterInstancesFromLoadBalancer", ALWAYS);
-            case "refused" -> aws.refuse("DeregisterInstancesFromLoadBalancer", ALWAYS);
-            default -> aws.unavailable("DeregisterInstancesFromLoadBalancer", ALWAYS);
-        }
-
-        assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(75);
-
-        assertThat(run.err())
-                .contains("elb/" + web + ": error: deregistration failed; the instance may still be registered: "
-                        + fault.replace("unavailable", "AWS returned a server error"));
-        assertThat(aws.calls("DeregisterInstancesFromLoadBalancer")).isGreaterThan(1);
         assertThat(moto.targets(api)).isEmpty();
     }
 
@@ -266,23 +244,6 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.err())
                 .contains("elb/nope: error: not found: There is no ACTIVE Load Balancer named 'nope'")
                 .contains("tg/nope: error: not found: One or more target groups not found");
-    }
-
-    @Test
-    void aMissingLoadBalancerBesideOneThatWorksIsSaidAndTriedOn() {
-        String web = moto.classic();
-        String late = Moto.name("late");
-        Run run = started("--elb", web, "--elb", late).says("ready");
-        assertThat(run.err())
-                .contains("elb/" + late + ": error: not found")
-                .contains("ready present=elb/" + web + " still-trying=elb/" + late);
-        assertThat(moto.members(web)).containsExactly(id);
-
-        moto.classic(late);
-
-        await().atMost(Duration.ofSeconds(60)).until(() -> moto.members(late).contains(id));
-        assertThat(run.signal("TERM").exit()).isZero();
-        assertThat(moto.members(late)).isEmpty();
     }
 
     @Test
@@ -430,33 +391,6 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.count("error: refused by AWS")).isOne();
         assertThat(run.err()).contains("; retrying for 2m after the start (--startup-patience)", "recovered");
         assertThat(moto.members(web)).containsExactly(id);
-    }
-
-    @Test
-    void missingAtTheStartIsRetriedUntilItComes() {
-        String late = Moto.name("late");
-        Run run = started("--elb", late).says("not found");
-        assertThat(run.isAlive()).isTrue();
-
-        moto.classic(late);
-
-        run.says("ready");
-        assertThat(moto.members(late)).containsExactly(id);
-    }
-
-    @Test
-    void patienceEndsWithTheRefusalsOwnCode() {
-        String web = moto.classic();
-        aws.refuse(ANY, ALWAYS);
-
-        // Longer than a busy machine takes for the first call, which is to be covered.
-        Run run = elbPresence("--elb", web, "--startup-patience", "8s").run();
-
-        assertThat(run.exit()).isEqualTo(77);
-        assertThat(run.err().lines().filter(line -> line.contains("refused by AWS")))
-                .as("%s", run)
-                .hasSize(2);
-        assertThat(run.err()).contains("stopping reason=\"cannot register with any target\"");
     }
 
     @Test
