@@ -133,8 +133,9 @@ public final class S3Proxy implements AutoCloseable {
             } else if (fault != Fault.LOSE_REQUEST) {
                 HttpResponse<byte[]> response = forward(exchange, body, fault);
                 if (fault != Fault.LOSE_RESPONSE) {
+                    boolean isHead = exchange.getRequestMethod().equals("HEAD");
                     response.headers().map().forEach((name, values) -> {
-                        if (!name.matches(OWN_HEADERS)) {
+                        if (!name.matches(OWN_HEADERS) || (isHead && name.equalsIgnoreCase("Content-Length"))) {
                             exchange.getResponseHeaders().put(name, values);
                         }
                     });

@@ -13,7 +13,6 @@ import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,41 +45,28 @@ class AwsContractTest {
     private static final AtomicLong standInTime = new AtomicLong();
 
     private static StrictAws standIn;
+    private static ContractRun run;
     private static ContractAccount account;
 
     @BeforeAll
     static void createResources() {
-        if (Boolean.getBoolean("rollcall.aws")) {
-            account = new ContractAccount(System.getenv(), System.out::println);
-            account.create(System.getProperty("rollcall.aws.subnet"));
-            return;
+        if (ContractRun.usesCallersAccount()) {
+            run = ContractRun.inCallersAccount();
+        } else {
+            // Each request takes a little time, so that the request limits are not reached.
+            standIn = new StrictAws(standInTime::get, time -> {}, new Random(1))
+                    .lag(Duration.ofSeconds(4))
+                    .afterEachCall(call -> standInTime.addAndGet(250_000_000));
+            run = ContractRun.inStandIn(standIn.url(), Moto.shared().url());
         }
-        // Each request takes a little time, so that the request limits are not reached.
-        standIn = new StrictAws(standInTime::get, time -> {}, new Random(1))
-                .lag(Duration.ofSeconds(4))
-                .afterEachCall(call -> standInTime.addAndGet(250_000_000));
-        account = new ContractAccount(
-                Map.of(
-                        "AWS_ACCESS_KEY_ID",
-                        "AKIAROLLCALLTEST",
-                        "AWS_SECRET_ACCESS_KEY",
-                        "test",
-                        "AWS_REGION",
-                        StrictAws.REGION,
-                        "AWS_EC2_METADATA_DISABLED",
-                        "true",
-                        "AWS_ENDPOINT_URL",
-                        standIn.url().toString(),
-                        "AWS_ENDPOINT_URL_EC2",
-                        Moto.shared().url().toString()),
-                line -> {});
-        account.create(null);
+        account = new ContractAccount(run);
+        account.createAll();
     }
 
     @AfterAll
     static void removeResources() {
         try (StrictAws closed = standIn) {
-            account.close();
+            run.close();
             if (closed != null) {
                 assertThat(closed.targetGroups.groups).isEmpty();
                 assertThat(closed.route53.zones).isEmpty();
