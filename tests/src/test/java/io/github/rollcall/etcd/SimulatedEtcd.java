@@ -14,13 +14,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** An etcd in this process, and a connection whose leases age and are renewed on a simulated clock. */
-abstract class SimulatedEtcd {
-    static final Duration TTL = Duration.ofSeconds(30);
+public abstract class SimulatedEtcd {
+    protected static final Duration TTL = Duration.ofSeconds(30);
 
     final Simulation time = new Simulation(1);
     final Simulation.Host host = time.host();
-    MemoryEtcd server;
-    EtcdConnection etcd;
+    protected MemoryEtcd server;
+    protected EtcdConnection etcd;
     private int steps;
 
     @BeforeEach
@@ -63,7 +63,7 @@ abstract class SimulatedEtcd {
     }
 
     /** Lets simulated time pass. */
-    void pass(double seconds) {
+    protected void pass(double seconds) {
         time.sleep(Duration.ofMillis(Math.round(seconds * 1000)));
     }
 
