@@ -93,7 +93,7 @@ class HostTrafficTest {
     }
 
     @Test
-    void keysAreWithdrawnOnlyWhenNothingIsPublishedAndEtcdHasConfirmedThat() {
+    void keysAreWithdrawnOnlyWhenEtcdHasConfirmedIt() {
         start("--leave-on spot");
         assertThat(traffic.isWithdrawn()).as("before Docker's first list").isFalse();
         publish();

@@ -51,7 +51,9 @@ class KeyWriterTest extends SimulatedEtcd {
         publish(web.withheld("unhealthy"));
         assertThat(writer.notInSyncBecause()).isNotNull();
         publish();
-        assertThat(writer.notInSyncBecause()).as("after the container has stopped").isNotNull();
+        assertThat(writer.notInSyncBecause())
+                .as("after the container has stopped")
+                .isNotNull();
 
         server.recover();
         pass(10);
@@ -74,7 +76,8 @@ class KeyWriterTest extends SimulatedEtcd {
 
         assertThat(server.content().containsKey(key)).isEqualTo(returns);
         assertThat(writer.isSuperseded(web, web.announcements().get(0))).isEqualTo(!returns);
-        assertThat(server.content()).containsKeys(web.portKeys("/containers").keySet().toArray(String[]::new));
+        assertThat(server.content())
+                .containsKeys(web.portKeys("/containers").keySet().toArray(String[]::new));
     }
 
     @Test
