@@ -328,4 +328,9 @@ public final class AwsClients extends ClientDetails {
     protected Duration timeout() {
         return settings.attemptTimeout();
     }
+
+    @Override
+    protected int retries() {
+        return settings.retries();
+    }
 }

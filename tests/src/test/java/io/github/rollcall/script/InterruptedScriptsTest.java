@@ -3,11 +3,11 @@ package io.github.rollcall.script;
 import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.traffic.Hosts;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,8 +156,8 @@ class InterruptedScriptsTest {
                     aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2"));
             balancers.forEach(
                     one -> one.deregistrationDelay(Duration.ofSeconds(15)).healthyAfter(Duration.ofSeconds(5)));
-            ADDRESSES.forEach((id, address) ->
-                    world.hosts.put(id, new Hosts.Host(false, Map.of("vpc-0123456789abcdef0", Set.of(address)))));
+            ADDRESSES.forEach((id, address) -> world.hosts.put(
+                    id, new InstanceAddresses.Listed(false, Map.of("vpc-0123456789abcdef0", Set.of(address)))));
             Thread script = Thread.currentThread();
             aws.afterEachCall(call -> {
                 for (int i = 0; i < balancers.size(); i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
@@ -90,8 +91,9 @@ class RollcallTest {
     }
 
     @Test
-    void anInstanceIsAlsoFoundByItsAddress() {
-        try (Moto moto = Moto.start()) {
+    void anInstanceIsAlsoFoundByItsAddressAfterOneFailureOfEc2() {
+        try (Moto moto = Moto.start();
+                AwsProxy aws = AwsProxy.before(moto).unavailable("DescribeInstances", 1)) {
             Instance instance = moto.instance();
             String byAddress = moto.targetGroup(TargetTypeEnum.IP);
             String byId = moto.targetGroup(TargetTypeEnum.INSTANCE);
@@ -99,7 +101,7 @@ class RollcallTest {
                     .forEach((group, id) -> moto.elbv2.registerTargets(
                             request -> request.targetGroupArn(moto.arn(group)).targets(target -> target.id(id))));
 
-            List<Registration> found = Rollcall.open(NOWHERE, "--endpoint-url=" + moto.url(), "--aws-timeout=60s")
+            List<Registration> found = Rollcall.open(NOWHERE, "--endpoint-url=" + aws.url(), "--aws-timeout=60s")
                     .registrations(instance.instanceId());
 
             assertThat(found).extracting(Registration::balancer).containsOnly("tg/" + byAddress, "tg/" + byId);

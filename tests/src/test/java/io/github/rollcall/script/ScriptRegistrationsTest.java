@@ -3,12 +3,12 @@ package io.github.rollcall.script;
 import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
-import io.github.rollcall.script.internal.traffic.Hosts;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -202,7 +202,7 @@ class ScriptRegistrationsTest {
 
     @Test
     void aRecordEndsWhenTheInstanceIsTerminatedOrRegisteredByHand() {
-        world.hosts.put("i-1", new Hosts.Host(false, Map.of()));
+        world.hosts.put("i-1", new InstanceAddresses.Listed(false, Map.of()));
         failToPatch();
         world.simulation.sleep(Duration.ofDays(100));
         assertThat(members()).containsExactly("i-1", "i-2");
@@ -211,7 +211,7 @@ class ScriptRegistrationsTest {
         assertThat(world.open().leftOut("tg/api")).isEmpty();
 
         failToPatch();
-        world.hosts.put("i-1", new Hosts.Host(true, Map.of()));
+        world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
 
         assertThat(members()).containsExactly("i-2");
     }
@@ -440,7 +440,7 @@ class ScriptRegistrationsTest {
     @Test
     void theRecordOfATerminatedInstanceIsDeleted() {
         failToPatch();
-        world.hosts.put("i-1", new Hosts.Host(true, Map.of()));
+        world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
         assertThat(leftOut()).isEmpty();
 
         assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");

@@ -1,10 +1,10 @@
 package io.github.rollcall.script;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
-import io.github.rollcall.script.internal.traffic.Hosts;
 import io.github.rollcall.script.internal.traffic.ScriptClock;
 import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
@@ -32,7 +32,7 @@ final class SimulatedScripts implements AutoCloseable {
 
     final Simulation simulation;
     final StrictAws aws;
-    final Map<String, Hosts.Host> hosts = new HashMap<>();
+    final Map<String, InstanceAddresses.Listed> hosts = new HashMap<>();
     private final Path state;
     private final AwsClients clients;
 

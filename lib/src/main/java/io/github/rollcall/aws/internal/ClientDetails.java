@@ -35,4 +35,7 @@ public abstract class ClientDetails {
 
     /** Returns the timeout of one attempt. */
     protected abstract Duration timeout();
+
+    /** Returns how often a call is repeated after a transient failure. */
+    protected abstract int retries();
 }

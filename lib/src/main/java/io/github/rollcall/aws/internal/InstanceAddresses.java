@@ -1,16 +1,18 @@
 package io.github.rollcall.aws.internal;
 
-import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.HttpReply;
+import io.github.rollcall.tool.internal.Retry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +44,13 @@ public final class InstanceAddresses {
 
     private static final String INTERFACES = "network/interfaces/macs/";
 
+    /**
+     * An instance as EC2 lists it.
+     *
+     * @param addresses the addresses of all its network interfaces by the ID of their VPC, which is empty if it is not listed
+     */
+    public record Listed(boolean isTerminated, Map<String, Set<String>> addresses) {}
+
     private InstanceAddresses() {}
 
     /**
@@ -61,10 +70,22 @@ public final class InstanceAddresses {
 
     /** Returns the addresses as {@link #byVpc} does, or nothing if EC2 does not know the instance. */
     public static Optional<Map<String, Set<String>>> find(AwsClients aws, String id) {
+        return lookUp(aws, id).map(instance -> complete(instance, id));
+    }
+
+    /** Returns whatever EC2 lists about an instance. It repeats a failed request as often as a client of the SDK would. */
+    public static Optional<Listed> lookUpWithRetries(AwsClients aws, String id) {
+        ClientDetails details = aws;
+        return Retry.withBackoff(Duration.ofMillis(100), Duration.ofSeconds(2))
+                .atMost(details.retries() + 1)
+                .get(() -> lookUp(aws, id));
+    }
+
+    private static Optional<Listed> lookUp(AwsClients aws, String id) {
         return select(AwsErrors.translate(() -> describe(aws, id)), "reservationSet/item/instancesSet/item")
                 .filter(item -> text(item, "instanceId").equals(id))
                 .findFirst()
-                .map(instance -> addresses(instance, id));
+                .map(InstanceAddresses::listed);
     }
 
     /**
@@ -96,17 +117,22 @@ public final class InstanceAddresses {
         }
     }
 
-    private static Map<String, Set<String>> addresses(Node instance, String id) {
+    private static Listed listed(Node instance) {
         Map<String, Set<String>> addresses = new HashMap<>();
         for (Node owner : Stream.concat(Stream.of(instance), select(instance, "networkInterfaceSet/item"))
                 .toList()) {
             String vpc = text(text(owner, "vpcId").isEmpty() ? instance : owner, "vpcId");
             ADDRESS_PATHS.stream()
                     .flatMap(path -> select(owner, path))
-                    .forEach(address -> add(addresses, vpc, address.getTextContent().strip()));
+                    .forEach(address ->
+                            add(addresses, vpc, address.getTextContent().strip()));
         }
-        if (addresses.containsKey("")
-                || (addresses.isEmpty() && !TERMINATED.contains(text(instance, "instanceState/name")))) {
+        return new Listed(TERMINATED.contains(text(instance, "instanceState/name")), addresses);
+    }
+
+    private static Map<String, Set<String>> complete(Listed instance, String id) {
+        Map<String, Set<String>> addresses = instance.addresses();
+        if (addresses.containsKey("") || (addresses.isEmpty() && !instance.isTerminated())) {
             throw new RollcallException(ExitCode.CONFIG, "EC2 lists no address or no VPC for " + id);
         }
         return addresses;

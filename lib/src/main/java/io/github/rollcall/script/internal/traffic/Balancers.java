@@ -2,6 +2,7 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.LoadBalancer;
@@ -66,7 +67,7 @@ record Balancers(AwsClients aws, Hosts hosts) {
             return search("", Set.of(owner.id()), () -> known(owner.vpc()).or(() -> onlyVpc(owner.id())), retry);
         }
         Map<String, Set<String>> addresses = retry.get(() -> hosts.find(owner.id()))
-                .map(Hosts.Host::addresses)
+                .map(InstanceAddresses.Listed::addresses)
                 .filter(byVpc -> !byVpc.isEmpty())
                 .orElse(Map.of("", Set.of()));
         Map<String, Row> rows = new LinkedHashMap<>();

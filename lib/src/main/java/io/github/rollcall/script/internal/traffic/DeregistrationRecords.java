@@ -1,5 +1,6 @@
 package io.github.rollcall.script.internal.traffic;
 
+import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.Log;
@@ -252,7 +253,7 @@ final class DeregistrationRecords {
             return false;
         }
         try {
-            Optional<Hosts.Host> host = hosts.find(record.owner().id());
+            Optional<InstanceAddresses.Listed> host = hosts.find(record.owner().id());
             if (host.isPresent() && host.get().isTerminated()) {
                 Log.of(record.balancer()).info("was left out and is now terminated", "member", record.member());
                 forget(record);
