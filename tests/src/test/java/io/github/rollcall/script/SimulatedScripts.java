@@ -5,7 +5,6 @@ import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
-import io.github.rollcall.script.internal.traffic.ScriptClock;
 import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.RollcallException;
@@ -50,7 +49,7 @@ final class SimulatedScripts implements AutoCloseable {
     /** Returns the entry point of a new run. */
     ScriptRegistrations open() {
         return new ScriptRegistrations(
-                clients, id -> Optional.ofNullable(hosts.get(id)), ScriptClock.of(simulation.host()), state);
+                clients, id -> Optional.ofNullable(hosts.get(id)), SimulatedClock.of(simulation.host()), state);
     }
 
     Result run(Consumer<ScriptRegistrations> script) {

@@ -27,8 +27,8 @@ import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.script.Registration;
+import io.github.rollcall.script.SimulatedClock;
 import io.github.rollcall.script.internal.traffic.Hosts;
-import io.github.rollcall.script.internal.traffic.ScriptClock;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -264,7 +264,7 @@ final class WayOutFixture implements AutoCloseable {
         ScriptRegistrations script = new ScriptRegistrations(
                 aws.clients("script", 2),
                 canSearch ? id -> Optional.empty() : refusing,
-                ScriptClock.of(process.host()),
+                SimulatedClock.of(process.host()),
                 state);
         try {
             script.takeOut(

@@ -19,14 +19,6 @@ public record ScriptClock(Timeline time, Predicate<Duration> pause) {
         return new ScriptClock(Timeline.system(), ScriptClock::sleep);
     }
 
-    /** Returns a simulated clock, which notices an interrupt at the end of each pause. */
-    public static ScriptClock of(Timeline time) {
-        return new ScriptClock(time, length -> {
-            time.await(length);
-            return !Thread.currentThread().isInterrupted();
-        });
-    }
-
     /** Returns the retries of transient failures on this clock, without a limit. */
     Retry retry() {
         return Retry.withBackoff(Duration.ofSeconds(1), Duration.ofSeconds(20)).clock(time::nanoTime, pause);
