@@ -126,6 +126,7 @@ public final class JobCommands {
             out.print(JobReport.historyJson(job, runs));
         } else {
             out.print(JobReport.historyTable(job, runs));
+            JobReport.timeouts(runs).forEach(log::warn);
             runs.stream()
                     .flatMap(run -> JobReport.output(run).stream())
                     .limit(format == HistoryFormat.TABLE ? 1 : Long.MAX_VALUE)

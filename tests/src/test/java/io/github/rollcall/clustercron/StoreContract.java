@@ -134,16 +134,16 @@ abstract class StoreContract {
     void aRunThatTimedOutCountsAsTheGivenExitCode() {
         String options = "--job report --timeout-exit-code 124 --timeout ";
         assertThat(job(options + "1h", "true").exit()).isZero();
-        assertThat(control("history", "report").out()).doesNotContain("timed out");
+        assertThat(control("history", "report").err()).doesNotContain("timed out");
 
         assertThat(job(options + "500ms", "trap 'exit 0' TERM; sleep 600 & wait")
                         .exit())
                 .isEqualTo(124);
 
         assertThat(control("jobs").exit()).isEqualTo(2);
-        assertThat(control("history", "report").out())
-                .containsPattern("124 +failed")
-                .containsOnlyOnce("timed out");
+        Run history = control("history", "report");
+        assertThat(history.out()).containsPattern("124 +failed").hasLineCount(3);
+        assertThat(history.err()).containsOnlyOnce("timed out");
         assertThat(control("history", "report", "--json").out()).containsOnlyOnce("\"timedOut\": true");
     }
 

@@ -98,16 +98,15 @@ public final class JobReport {
                     end.map(e -> String.valueOf(e.exit())).orElse(""),
                     job.stateOf(run).label());
         }
-        return table + timeouts(runs);
+        return table.toString();
     }
 
-    /** The columns are an interface, so the runs that timed out are named below the table. */
-    private static String timeouts(List<RunRecord> runs) {
-        String lines = runs.stream()
+    /** Returns one remark for each run that timed out. The table has no column for that, and its columns are an interface. */
+    public static List<String> timeouts(List<RunRecord> runs) {
+        return runs.stream()
                 .filter(run -> run.end() != null && run.end().timedOut())
-                .map(run -> "The run at " + time(run.started()) + " timed out.\n")
-                .collect(Collectors.joining());
-        return lines.isEmpty() ? "" : "\n" + lines;
+                .map(run -> "the run at " + time(run.started()) + " timed out")
+                .toList();
     }
 
     /** Returns the kept output below a heading. Its lines are indented, so that they cannot imitate a row or a heading. */
