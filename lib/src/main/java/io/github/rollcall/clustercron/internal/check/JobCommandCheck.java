@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron.internal.check;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.clustercron.internal.run.JobCommand;
+import io.github.rollcall.clustercron.internal.run.Redirection;
 import io.github.rollcall.clustercron.internal.run.RemoteWork;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,8 +43,43 @@ public final class JobCommandCheck {
         command.programs()
                 .forEach(name ->
                         list.add("command", () -> of(name, command.path().value())));
-        syntax(command).ifPresent(finding -> list.report("command line", finding));
+        ofLine(command).forEach(finding -> list.report("command line", finding));
         command.remoteWork().forEach(work -> list.report("work elsewhere", remote(work, timeout)));
+    }
+
+    /** Returns the findings about the text of the command. */
+    static List<Finding> ofLine(JobCommand command) {
+        List<Finding> findings = new ArrayList<>();
+        syntax(command).ifPresent(findings::add);
+        command.literalWildcard().ifPresent(text -> findings.add(Finding.warning(text, JobCommand.REMEDY)));
+        command.redirections().stream()
+                .flatMap(redirection -> problem(redirection).stream())
+                .distinct()
+                .forEach(problem -> findings.add(Finding.warning(
+                        problem + ", so the shell does not start the command that is redirected",
+                        "create the path or correct its owner and mode, or change the redirection")));
+        return findings;
+    }
+
+    private static Optional<String> problem(Redirection redirection) {
+        Path target;
+        try {
+            target = Path.of(redirection.target());
+        } catch (InvalidPathException notInThisLocale) {
+            return Optional.empty();
+        }
+        Path required = Path.of(redirection.required());
+        if (Files.notExists(required)) {
+            return Optional.of(required + " does not exist");
+        }
+        if (redirection.direction() == Redirection.Direction.INPUT) {
+            return Files.isReadable(target) ? Optional.empty() : Optional.of(target + " is not readable for this user");
+        }
+        if (Files.isDirectory(target)) {
+            return Optional.of(target + " is a directory");
+        }
+        Path written = Files.exists(target) ? target : required;
+        return Files.isWritable(written) ? Optional.empty() : Optional.of(written + " is not writable for this user");
     }
 
     private static Optional<Finding> syntax(JobCommand command) {

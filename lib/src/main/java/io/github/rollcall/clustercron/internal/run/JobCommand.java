@@ -69,6 +69,19 @@ public final class JobCommand {
                 : Optional.empty();
     }
 
+    /** Describes a wildcard in the variable that no shell expands, although cron's shell would. */
+    public Optional<String> literalWildcard() {
+        return line.filter(any -> shellSyntax().isEmpty())
+                .flatMap(ShellLine::wildcard)
+                .map(word ->
+                        Printable.quote(word) + " in " + VARIABLE + " is not expanded, because no shell runs the line");
+    }
+
+    /** Returns the files that the shell opens for the line. */
+    public List<Redirection> redirections() {
+        return shellSyntax().isPresent() ? line.orElseThrow().redirections() : List.of();
+    }
+
     /** Returns an argument that is a shell's operator, if the command is not from the variable, which shows the quotes. */
     public Optional<String> operatorArgument() {
         return line.isPresent() || given.isEmpty() || MainProgram.of(given).joinsArguments()

@@ -30,6 +30,9 @@ final class ShellLine {
     private static final Pattern DOUBTFUL =
             Pattern.compile("&&|[;|<>]|(?<!\\S)[&#](?!\\S)|(?<!\\S)~/|\\$\\{?[A-Za-z_]\\w*}?");
 
+    /** URLs and regular expressions often contain {@code ?} and {@code [}, so these count only in a path. */
+    private static final Pattern WILDCARD = Pattern.compile("(?<!\\S)(?:[^\\s*]*+\\*|/[^\\s?\\[]*+[?\\[])\\S*+");
+
     private static final Pattern OPTION_BEFORE = Pattern.compile("\\s-\\S++\\s*+\\S*+$|\\s-$");
     private static final Pattern END_OF_EXEC = Pattern.compile("(\\s-(?:exec|ok)(?:dir)?\\s[^;]*\\s);(?!\\S)");
 
@@ -122,6 +125,32 @@ final class ShellLine {
                 .map(MatchResult::group)
                 .findFirst()
                 .or(this::quotedSubstitution);
+    }
+
+    /** Returns the first word that a shell would replace with the names of files. */
+    Optional<String> wildcard() {
+        return WILDCARD.matcher(bare)
+                .results()
+                .map(word -> text.substring(word.start(), word.end()))
+                .findFirst();
+    }
+
+    /** Returns the files that the shell must open, as far as they are known before the line runs. */
+    List<Redirection> redirections() {
+        List<Redirection> found = new ArrayList<>();
+        for (MatchResult match : REDIRECTION.matcher(bare).results().toList()) {
+            Redirection.of(match.group(1), text.substring(match.start(2), match.end(2)))
+                    // An earlier command that names the path may create it.
+                    .filter(redirection -> !followsMentionOf(redirection.required(), match.start()))
+                    .ifPresent(found::add);
+        }
+        return found;
+    }
+
+    private boolean followsMentionOf(String path, int position) {
+        return SEPARATOR.matcher(bare).region(0, position).results().anyMatch(separator -> text.substring(
+                        0, separator.start())
+                .contains(path));
     }
 
     /** Finds {@code "$(...)"}, which cron would expand, unless it is the script of {@code sh -c}. */
