@@ -180,7 +180,8 @@ public final class ClusterCronService {
     private int runAsMaster(String instance) {
         warnAboutSlot();
         IntSupplier withoutStore = () -> exitCode(runCommand(() -> true));
-        return options.usesStore() ? runWithStore(instance, Turn.NOW, withoutStore) : withoutStore.getAsInt();
+        Turn turn = options.grace == null ? Turn.NOW : Turn.NOW_WITH_GRACE;
+        return options.usesStore() ? runWithStore(instance, turn, withoutStore) : withoutStore.getAsInt();
     }
 
     /** With {@code --grace}, waits and then takes the slot if it is still free. */

@@ -199,6 +199,16 @@ class StoreRulesTest {
             assertThat(run("i-2").isPresent()).isEqualTo(isFree);
         }
 
+        @ParameterizedTest(name = "a command of {0} s")
+        @CsvSource({"0, 0", "600, 10"})
+        void aStandbyExitsImmediatelyOnlyIfTheRunHasEnded(int length, int wait) {
+            start("1h", ofSeconds(length));
+
+            assertThat(run("i-2", new Turn(clock.instant().plusSeconds(60), () -> true), mayRetry -> SUCCESS))
+                    .isEmpty();
+            assertThat(time.elapsed()).isEqualTo(ofSeconds(1 + wait));
+        }
+
         @Test
         void aNodeThatCannotReachTheStoreRunsNothing() {
             Turn beforeOutage = new Turn(clock.instant(), () -> {
@@ -391,6 +401,20 @@ class StoreRulesTest {
                     clock.instant().minusSeconds(999_999));
             run("i-1");
             assertThat(bucket.keys("cron/slots/")).hasSize(7).noneMatch(key -> key.endsWith("deleted"));
+        }
+
+        @Test
+        void aClaimThatSucceedsAtItsSecondAttemptCanBeReleased() {
+            JobStore.Claim first = claim("i-1", "UTC");
+            JobStore.Claim second = claim("i-2", "UTC");
+            first.take();
+            second.take();
+            first.release();
+
+            assertThat(second.take()).isEmpty();
+            second.release();
+
+            assertThat(store.holderOf(slot("UTC"))).isEmpty();
         }
 
         @Test

@@ -22,9 +22,32 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class CoordinatedRun {
-    /** What a node waits for before it takes the job. The master waits for nothing. */
-    public record Turn(Instant opensAt, BooleanSupplier isEligible) {
-        public static final Turn NOW = new Turn(Instant.EPOCH, () -> true);
+    private static final Duration PAUSE_CHECK_VALID_FOR = Duration.ofSeconds(3);
+
+    /**
+     * What a node waits for before it takes the job. The master waits for nothing.
+     *
+     * @param hasGrace true if the node takes over from another run that claims the slot and then releases it
+     */
+    public record Turn(Instant opensAt, BooleanSupplier isEligible, boolean hasGrace) {
+        /** The turn of the master without {@code --grace}. */
+        public static final Turn NOW = new Turn(Instant.EPOCH, () -> true, false);
+
+        /** The turn of the master with {@code --grace}. */
+        public static final Turn NOW_WITH_GRACE = new Turn(Instant.EPOCH, () -> true);
+
+        /** Creates a turn with {@code --grace}. */
+        public Turn(Instant opensAt, BooleanSupplier isEligible) {
+            this(opensAt, isEligible, true);
+        }
+    }
+
+    /** The result of one attempt to take the lock and the slot. */
+    private enum Attempt {
+        TAKEN,
+        SLOT_IS_HELD,
+        LOCK_IS_HELD,
+        NOT_ALLOWED
     }
 
     /** Whether the store lets this node use the job's keys beside its slots. */
@@ -42,6 +65,7 @@ public final class CoordinatedRun {
     private final Timeline timeline;
     private final Log log = Log.of("clustercron");
     private Access access = Access.ALLOWED;
+    private long pauseCheckedAt;
     private Optional<RunReporter> reporter = Optional.empty();
 
     public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown, Timeline timeline) {
@@ -120,20 +144,55 @@ public final class CoordinatedRun {
         }
     }
 
-    /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
     private boolean admit(Turn turn) {
         boolean standsBy = turn.opensAt().isAfter(timeline.instant());
         if (standsBy && isPausedAsFarAsKnown()) {
             return false;
         }
-        return claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)
-                && turn.isEligible().getAsBoolean()
-                && !isPaused(retry())
-                && lock.map(l -> retry().get(l::acquire)).orElse(true)
-                && claim.map(SlotClaim::claim).orElse(true)
-                && openHistory()
-                && holdsLock()
-                && !shutdown.isRequested();
+        return takeTurn(turn) && openHistory() && holdsLock() && !isPausedSinceLastCheck() && !shutdown.isRequested();
+    }
+
+    /** With {@code --grace}, a node tries again if another run gives up the slot or the lock without starting its command. */
+    private boolean takeTurn(Turn turn) {
+        Attempt attempt = attempt(turn);
+        for (int lockRetries = 0; turn.hasGrace() && claim.isPresent(); attempt = attempt(turn)) {
+            // Each attempt of a standby calls AWS, so a lock that an earlier run holds is tried only once more.
+            boolean isWorthRetrying =
+                    switch (attempt) {
+                        case SLOT_IS_HELD -> claim.get().awaitRelease();
+                        case LOCK_IS_HELD -> lockRetries++ == 0 && shutdown.sleepUnlessStopped(SlotClaim.STANDBY_POLL);
+                        case TAKEN, NOT_ALLOWED -> false;
+                    };
+            if (!isWorthRetrying) {
+                break;
+            }
+        }
+        claim.ifPresent(SlotClaim::logHolder);
+        return attempt == Attempt.TAKEN;
+    }
+
+    /** The lock is taken before the slot, so a run that is skipped because of an earlier run leaves the slot free. */
+    private Attempt attempt(Turn turn) {
+        if (!claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)) {
+            return Attempt.SLOT_IS_HELD;
+        }
+        if (!turn.isEligible().getAsBoolean() || isPaused(retry())) {
+            return Attempt.NOT_ALLOWED;
+        }
+        pauseCheckedAt = timeline.nanoTime();
+        if (!lock.map(l -> retry().get(l::acquire)).orElse(true)) {
+            return Attempt.LOCK_IS_HELD;
+        }
+        if (claim.map(SlotClaim::claim).orElse(true)) {
+            return Attempt.TAKEN;
+        }
+        // A run releases its slot before its lock, so a slot that is held without the lock has been used.
+        return lock.isPresent() ? Attempt.NOT_ALLOWED : Attempt.SLOT_IS_HELD;
+    }
+
+    /** A claim can take up to a minute, and the job may have been paused in that time. */
+    private boolean isPausedSinceLastCheck() {
+        return timeline.since(pauseCheckedAt).compareTo(PAUSE_CHECK_VALID_FOR) > 0 && isPausedAsFarAsKnown();
     }
 
     private boolean holdsLock() {

@@ -37,6 +37,13 @@ public interface JobStore {
     /** Returns the description of the run that has claimed a slot, or empty if the slot is free. */
     Optional<String> holderOf(Slot slot);
 
+    /**
+     * Returns true if the run that has claimed a slot has recorded that it ran its command. That run never releases the slot.
+     *
+     * @param holder the description of the run, as {@link #holderOf} returns it
+     */
+    boolean hasRun(Slot slot, String holder);
+
     Claim claim(Slot slot, RunIdentity run);
 
     /**

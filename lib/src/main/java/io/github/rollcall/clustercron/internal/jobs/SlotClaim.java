@@ -6,6 +6,7 @@ import static java.util.Collections.min;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +25,10 @@ public final class SlotClaim {
     /** Giving up on a claim that the store may have accepted loses the slot for all nodes, so it is retried for longer. */
     private static final Duration RETRY_CLAIM_FOR = Duration.ofMinutes(1);
 
-    private static final Duration STANDBY_POLL = Duration.ofSeconds(2);
+    static final Duration STANDBY_POLL = Duration.ofSeconds(2);
+
+    /** A run whose command does not start needs about four requests from its claim to the release. */
+    private static final Duration RELEASE_WAIT = Duration.ofSeconds(10);
 
     private final JobStore store;
     private final Slot slot;
@@ -33,6 +37,9 @@ public final class SlotClaim {
     private final InstantSource clock;
     private final Log log = Log.of("clustercron");
     private boolean isReleasable;
+
+    /** The other run that had the slot at the last request. */
+    private Optional<String> holder = Optional.empty();
 
     public SlotClaim(JobStore store, Slot slot, RunIdentity run, Shutdown shutdown, InstantSource clock) {
         this.clock = clock;
@@ -46,10 +53,8 @@ public final class SlotClaim {
     public boolean isFreeUntil(Instant opensAt) {
         while (true) {
             Duration left = max(List.of(Duration.ZERO, Duration.between(clock.instant(), opensAt)));
-            Optional<String> holder =
-                    JobStore.retry(left.plus(JobStore.USUAL_RETRY), shutdown).get(() -> store.holderOf(slot));
+            holder = JobStore.retry(left.plus(JobStore.USUAL_RETRY), shutdown).get(() -> store.holderOf(slot));
             if (holder.isPresent() || left.isZero()) {
-                holder.ifPresent(this::logTaken);
                 return holder.isEmpty();
             }
             if (!shutdown.sleepUnlessStopped(min(List.of(left, STANDBY_POLL)))) {
@@ -58,15 +63,51 @@ public final class SlotClaim {
         }
     }
 
-    private void logTaken(String by) {
-        log.info(
+    /**
+     * Watches the claim of another run that this run has just found, because a run releases the slot if its command does not
+     * start. It stops as soon as that run has evidently run the command. It does not fail if the store does.
+     *
+     * @return true if that run no longer has the slot
+     */
+    boolean awaitRelease() {
+        Optional<String> watched = holder;
+        Instant until = min(List.of(clock.instant().plus(RELEASE_WAIT), slot.end()));
+        while (watched.isPresent() && !hasRun(watched.get())) {
+            Duration left = Duration.between(clock.instant(), until);
+            if (left.compareTo(Duration.ZERO) <= 0 || !shutdown.sleepUnlessStopped(min(List.of(left, STANDBY_POLL)))) {
+                return false;
+            }
+            holder = unlessFailed(() -> store.holderOf(slot), watched);
+            if (!holder.equals(watched)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasRun(String other) {
+        return unlessFailed(() -> store.hasRun(slot, other), false);
+    }
+
+    private <T> T unlessFailed(Supplier<T> request, T otherwise) {
+        try {
+            return request.get();
+        } catch (RollcallException e) {
+            log.debug("could not check the claim of another run: " + e.getMessage());
+            return otherwise;
+        }
+    }
+
+    /** Logs the other run that had the slot at the last request, if there was one. */
+    void logHolder() {
+        holder.ifPresent(by -> log.info(
                 "not run: the slot is taken",
                 "job",
                 slot.job(),
                 "slot",
                 slot.span().begin(),
                 "by",
-                by);
+                by));
     }
 
     /**
@@ -79,9 +120,8 @@ public final class SlotClaim {
         Duration retryFor =
                 min(List.of(Duration.between(clock.instant(), slot.span().latestStart()), RETRY_CLAIM_FOR));
         isReleasable = true;
-        Optional<String> other = JobStore.retry(retryFor, shutdown).get(claim::take);
-        other.ifPresent(this::logTaken);
-        return other.isEmpty();
+        holder = JobStore.retry(retryFor, shutdown).get(claim::take);
+        return holder.isEmpty();
     }
 
     /** Leaves the claimed slot taken although this run does not start the command. */

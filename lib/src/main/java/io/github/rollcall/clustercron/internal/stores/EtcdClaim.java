@@ -52,6 +52,11 @@ final class EtcdClaim implements JobStore.Claim {
         return keysOf(slot).stream().flatMap(key -> etcd.get(key).stream()).findFirst();
     }
 
+    /** Returns true if the value of a key has an exit code, which only a run that has started its command adds. */
+    static boolean hasResult(String value) {
+        return StoredJson.tryRead(value, Value.class).map(Value::exit).isPresent();
+    }
+
     @Override
     public Optional<String> take() {
         if (lease == null) {

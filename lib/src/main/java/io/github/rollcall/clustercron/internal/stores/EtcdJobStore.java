@@ -50,6 +50,11 @@ public final class EtcdJobStore implements JobStore {
     }
 
     @Override
+    public boolean hasRun(Slot slot, String holder) {
+        return EtcdClaim.hasResult(holder);
+    }
+
+    @Override
     public Claim claim(Slot slot, RunIdentity run) {
         return new EtcdClaim(etcd, slot, run);
     }

@@ -48,6 +48,8 @@ final class S3Claim implements JobStore.Claim {
             long keep = slot.span().retention().toSeconds();
             content = StoredJson.write(new Value(run.run(), run.instance(), run.pid(), StoredJson.now(), keep));
         }
+        // The holder of an earlier attempt may have released the slot, and a request that fails can still take effect.
+        hasLost = false;
         if (objects.create(key, content)) {
             return Optional.empty();
         }

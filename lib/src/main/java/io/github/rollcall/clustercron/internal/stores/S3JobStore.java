@@ -8,6 +8,7 @@ import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.Recording;
 import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
 import io.github.rollcall.clustercron.internal.jobs.RunRecord;
+import io.github.rollcall.clustercron.internal.jobs.StoredJson;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.stores.JobDocument.RunEntry;
 import io.github.rollcall.tool.ExitCode;
@@ -45,6 +46,16 @@ public final class S3JobStore implements JobStore {
     @Override
     public Optional<String> holderOf(Slot slot) {
         return objects.read(location.slot(slot)).map(S3Bucket.Text::text);
+    }
+
+    /** A claim is never rewritten, so the history is read. */
+    @Override
+    public boolean hasRun(Slot slot, String holder) {
+        return StoredJson.tryRead(holder, S3Claim.Value.class)
+                .flatMap(claim -> document(slot.job()).flatMap(document -> document.entry(claim.run())))
+                .map(entry -> entry.run().end())
+                .filter(end -> end.attempts() > 0)
+                .isPresent();
     }
 
     @Override

@@ -37,6 +37,7 @@ class RunRulesTest {
     private final List<String> requests = new ArrayList<>();
     private final Map<String, Supplier<Object>> responses = new HashMap<>(Map.of(
             "JobStore.holderOf", Optional::empty,
+            "JobStore.hasRun", () -> false,
             "JobStore.isPaused", () -> false,
             "JobStore.allowsSlotsOnly", () -> true,
             "Lock.acquire", () -> true,
@@ -163,9 +164,64 @@ class RunRulesTest {
                 event.equals("signal")
                         ? () -> shutdown.request("stopped")
                         : () -> responses.put("JobStore.holderOf", () -> Optional.of("i-2")));
+        responses.put("JobStore.hasRun", () -> true);
         assertThat(run()).isEmpty();
         assertThat(requests).doesNotContain("eligible");
         assertThat(time.elapsed()).isLessThan(Duration.ofSeconds(8));
+    }
+
+    @ParameterizedTest(name = "{0} after {1} s")
+    @CsvSource({
+        "release, 9,  true,  60",
+        "release, 11, false, 10",
+        "result,  3,  false, 4",
+        "outage,  1,  false, 10",
+        "signal,  3,  false, 3"
+    })
+    void aStandbyWatchesAClaimForTenSeconds(String event, int after, boolean runs, int seconds) {
+        turn = new Turn(host.instant().plusSeconds(60), () -> true);
+        responses.put("JobStore.holderOf", () -> Optional.of("i-2"));
+        time.after(Duration.ofSeconds(after), () -> {
+            switch (event) {
+                case "release" -> responses.put("JobStore.holderOf", Optional::empty);
+                case "result" -> responses.put("JobStore.hasRun", () -> true);
+                case "outage" ->
+                    List.of("JobStore.holderOf", "JobStore.hasRun")
+                            .forEach(request -> fail(request, ExitCode.UNAVAILABLE, 999));
+                default -> shutdown.request("stopped");
+            }
+        });
+
+        assertThat(run().isPresent()).isEqualTo(runs);
+        assertThat(time.elapsed()).isEqualTo(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void aClaimIsNotWatchedBeyondItsSlot() {
+        turn = Turn.NOW_WITH_GRACE;
+        responses.put("JobStore.holderOf", () -> Optional.of("i-2"));
+        time.sleep(Duration.ofSeconds(3597));
+
+        assertThat(run()).isEmpty();
+        assertThat(time.elapsed()).isEqualTo(Duration.ofHours(1));
+    }
+
+    @ParameterizedTest(name = "grace {0}, held for {1} s")
+    @CsvSource({"true, 1, true", "true, 3, false", "false, 1, false"})
+    void withGraceAHeldLockIsTriedOnceMore(boolean hasGrace, int seconds, boolean runs) {
+        turn = hasGrace ? Turn.NOW_WITH_GRACE : Turn.NOW;
+        responses.put("Lock.acquire", () -> time.elapsed().toSeconds() >= seconds);
+
+        assertThat(run().isPresent()).isEqualTo(runs);
+    }
+
+    @Test
+    void aPauseDuringASlowClaimFreesTheSlot() {
+        fail("Claim.take", ExitCode.UNAVAILABLE, 30);
+        time.after(Duration.ofSeconds(10), () -> responses.put("JobStore.isPaused", () -> true));
+
+        assertThat(run()).isEmpty();
+        assertThat(requests).contains("Claim.release").doesNotContain("command");
     }
 
     @Test
