@@ -1,5 +1,6 @@
 package io.github.rollcall.tool.internal;
 
+import io.github.rollcall.tool.DaemonThreads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,10 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.NullMarked;
@@ -106,7 +110,7 @@ public final class HttpCall {
         HttpURLConnection http = open();
         try {
             int status = exchange(http);
-            byte[] content = status / 100 == 2 ? read(http, http.getInputStream()) : readError(http, status);
+            byte[] content = status / 100 == 2 ? read(http, http.getInputStream()) : readIfPossible(http, status);
             return new HttpReply(status, http.getHeaderFields(), content);
         } finally {
             http.disconnect();
@@ -114,17 +118,37 @@ public final class HttpCall {
     }
 
     /**
-     * Sends the request and returns the status code without waiting for the body.
+     * Sends a request whose result is its status code. The body of the response is empty if it cannot be read in full in time.
      *
+     * @param bodyTimeout how long to wait for the body after the status code has arrived
      * @throws IOException if there is no HTTP response
      */
-    public int sendForStatus() throws IOException {
+    public HttpReply sendForStatus(Duration bodyTimeout) throws IOException {
         HttpURLConnection http = open();
+        int status;
         try {
-            return exchange(http);
-        } finally {
+            status = exchange(http);
+        } catch (IOException | RuntimeException e) {
             http.disconnect();
+            throw e;
         }
+        Map<String, List<String>> responseHeaders = http.getHeaderFields();
+        CompletableFuture<byte[]> content = new CompletableFuture<>();
+        // The timeout of a connection cannot be shortened once it is open.
+        new DaemonThreads("http-body")
+                .newThread(() -> {
+                    try {
+                        content.complete(readIfPossible(http, status));
+                    } finally {
+                        http.disconnect();
+                    }
+                })
+                .start();
+        return new HttpReply(
+                status,
+                responseHeaders,
+                content.completeOnTimeout(new byte[0], bodyTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .join());
     }
 
     private HttpURLConnection open() throws IOException {
@@ -162,8 +186,8 @@ public final class HttpCall {
         return status;
     }
 
-    /** The status is the result of an unsuccessful request, so a defect of the body must not hide it. */
-    private byte[] readError(HttpURLConnection http, int status) {
+    /** Reads the body of a response whose result is its status, which a defect of the body must not hide. */
+    private byte[] readIfPossible(HttpURLConnection http, int status) {
         try {
             InputStream stream = status >= 400 ? http.getErrorStream() : http.getInputStream();
             return stream == null ? new byte[0] : read(http, stream);

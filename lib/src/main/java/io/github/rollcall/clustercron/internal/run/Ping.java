@@ -9,6 +9,7 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.HttpCall;
+import io.github.rollcall.tool.internal.HttpReply;
 import io.github.rollcall.tool.internal.Retry;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -36,6 +37,9 @@ public final class Ping implements RunListener {
     private static final Duration WAIT_FOR_START = Duration.ofSeconds(2);
     /** How long the report of the end waits for a response before it is sent again. */
     private static final Duration WAIT_FOR_RESPONSE = Duration.ofSeconds(2);
+
+    /** This is shorter than {@link #WAIT_FOR_RESPONSE}, so a body that never ends causes no second report. */
+    private static final Duration WAIT_FOR_BODY = Duration.ofMillis(500);
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(300);
     private static final Duration LONGEST_RETRY_DELAY = Duration.ofMillis(800);
@@ -142,15 +146,29 @@ public final class Ping implements RunListener {
                 .header("Content-Type", "text/plain; charset=utf-8")
                 .header("User-Agent", "clustercron/" + Tool.version());
         url.authorization().ifPresent(login -> request.header("Authorization", login));
-        int status;
+        HttpReply reply;
         try {
-            status = request.sendForStatus();
+            reply = request.sendForStatus(WAIT_FOR_BODY);
         } catch (IOException e) {
             throw new RollcallException(ExitCode.UNAVAILABLE, reason(e));
         }
+        checkAccepted(reply);
+    }
+
+    /** The hosted healthchecks.io also responds with status 200 to a ping that it ignores, and gives the reason in the body. */
+    private static void checkAccepted(HttpReply reply) {
+        int status = reply.status();
         if (status / 100 != 2) {
             boolean isTransient = status == 408 || status == 429 || status >= 500;
             throw new RollcallException(isTransient ? ExitCode.UNAVAILABLE : ExitCode.CONFIG, "HTTP status " + status);
+        }
+        String body = reply.text().strip();
+        if (body.equals("OK (not found)")) {
+            throw new RollcallException(
+                    ExitCode.CONFIG, "the service responded with '" + body + "'; check the UUID in the URL");
+        }
+        if (body.equals("OK (rate limited)")) {
+            throw new RollcallException(ExitCode.UNAVAILABLE, "the service responded with '" + body + "'");
         }
     }
 
