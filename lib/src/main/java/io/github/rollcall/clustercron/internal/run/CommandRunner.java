@@ -228,8 +228,8 @@ public final class CommandRunner {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         boolean isShown = settings.has(Feature.SHOW_OUTPUT);
         return List.of(
-                OutputPump.start(process.getInputStream(), tail, isShown ? System.out : nowhere),
-                OutputPump.start(process.getErrorStream(), tail, isShown ? System.err : nowhere));
+                OutputPump.start(process.getInputStream(), tail::appendOutput, isShown ? System.out : nowhere),
+                OutputPump.start(process.getErrorStream(), tail::appendError, isShown ? System.err : nowhere));
     }
 
     private void stopAfterTimeout(RunProcesses all) {

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Copies one output stream of a command to an {@link OutputTail} and to a destination, on its own thread. */
@@ -27,7 +28,7 @@ final class OutputPump {
 
     private OutputPump() {}
 
-    static OutputPump start(InputStream source, OutputTail tail, PrintStream destination) {
+    static OutputPump start(InputStream source, ObjIntConsumer<byte[]> tail, PrintStream destination) {
         OutputPump pump = new OutputPump();
         new DaemonThreads("output")
                 .newThread(() -> pump.copy(source, tail, destination))
@@ -35,7 +36,7 @@ final class OutputPump {
         return pump;
     }
 
-    private void copy(InputStream source, OutputTail tail, PrintStream destination) {
+    private void copy(InputStream source, ObjIntConsumer<byte[]> tail, PrintStream destination) {
         byte[] chunk = new byte[32 * 1024];
         // When a process exits, the JDK takes this monitor and reads the pipe into memory until it is empty. A
         // background
@@ -43,7 +44,7 @@ final class OutputPump {
         synchronized (source) {
             try {
                 for (int count = read(source, chunk); count >= 0; count = read(source, chunk)) {
-                    tail.append(chunk, count);
+                    tail.accept(chunk, count);
                     destination.write(chunk, 0, count);
                     destination.flush();
                     copied.addAndGet(count);

@@ -3,31 +3,79 @@ package io.github.rollcall.clustercron.internal.run;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 
-/** The last bytes of a command's output, in a buffer of fixed size. Thread-safe. */
+/**
+ * The last bytes of a command's output, in buffers of fixed size. The two streams are separate pipes, so much earlier output can
+ * arrive after the last error message. The end of stderr is therefore always kept. Thread-safe.
+ */
 @NullMarked
 final class OutputTail {
     /** The number of bytes that are kept. */
     static final int SIZE = 10_000;
 
-    private final byte[] buffer = new byte[SIZE];
-    private int length;
-    private boolean isTruncated;
+    /** The number of bytes at the end of stderr that stdout cannot displace. */
+    static final int ERROR_SIZE = 2_000;
 
-    synchronized void append(byte[] bytes, int count) {
-        int added = Math.min(count, SIZE);
-        int kept = Math.min(length, SIZE - added);
-        isTruncated |= kept < length || added < count;
-        System.arraycopy(buffer, length - kept, buffer, 0, kept);
-        System.arraycopy(bytes, count - added, buffer, kept, added);
-        length = kept + added;
+    /** Byte number n of the whole output is at index n modulo the size. */
+    private final byte[] all = new byte[SIZE];
+
+    private long total;
+
+    /** Byte number n of stderr is at index n modulo the size. */
+    private final byte[] errors = new byte[ERROR_SIZE];
+
+    /** The number that each of these bytes has in the whole output. */
+    private final long[] errorPositions = new long[ERROR_SIZE];
+
+    private long errorTotal;
+
+    synchronized void appendOutput(byte[] bytes, int count) {
+        for (int from = Math.max(0, count - SIZE); from < count; ) {
+            int index = (int) ((total + from) % SIZE);
+            int length = Math.min(count - from, SIZE - index);
+            System.arraycopy(bytes, from, all, index, length);
+            from += length;
+        }
+        total += count;
     }
 
-    /** Decodes the bytes as UTF-8. A character that the truncation split is dropped, and other invalid bytes become U+FFFD. */
-    synchronized String text() {
-        int from = 0;
-        while (isTruncated && from < 3 && (buffer[from] & 0xC0) == 0x80) {
-            from++;
+    synchronized void appendError(byte[] bytes, int count) {
+        for (int i = Math.max(0, count - ERROR_SIZE); i < count; i++) {
+            int index = (int) ((errorTotal + i) % ERROR_SIZE);
+            errors[index] = bytes[i];
+            errorPositions[index] = total + i;
         }
-        return new String(buffer, from, length - from, StandardCharsets.UTF_8);
+        errorTotal += count;
+        appendOutput(bytes, count);
+    }
+
+    /** Returns the displaced end of stderr, if there is one, followed by as much of the end of the output as fits. */
+    synchronized String text() {
+        long firstError = Math.max(0, errorTotal - ERROR_SIZE);
+        long displaced = 0;
+        while (firstError + displaced < errorTotal
+                && errorPositions[(int) ((firstError + displaced) % ERROR_SIZE)] < startAfter(displaced)) {
+            displaced++;
+        }
+        String error = decode(errors, firstError, firstError + displaced);
+        String separator = error.isEmpty() || error.endsWith("\n") ? "" : "\n";
+        return error + separator + decode(all, startAfter(displaced), total);
+    }
+
+    /** Returns the number of the first byte that fits after so many displaced bytes and a line break. */
+    private long startAfter(long displaced) {
+        return Math.max(0, total - SIZE + (displaced == 0 ? 0 : displaced + 1));
+    }
+
+    /** Decodes bytes as UTF-8. A character that the truncation split is dropped, and other invalid bytes become U+FFFD. */
+    private static String decode(byte[] ring, long from, long to) {
+        byte[] bytes = new byte[(int) (to - from)];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = ring[(int) ((from + i) % ring.length)];
+        }
+        int split = 0;
+        while (from > 0 && split < Math.min(3, bytes.length) && (bytes[split] & 0xC0) == 0x80) {
+            split++;
+        }
+        return new String(bytes, split, bytes.length - split, StandardCharsets.UTF_8);
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,6 +39,22 @@ class CommandRunnerTest {
 
         assertThat(result.attempts()).isEqualTo(attempts);
         assertThat(result.exit()).isEqualTo(exit);
+    }
+
+    @Test
+    void theKeptOutputHasAnErrorThatMuchOutputFollows() {
+        CommandSettings settings = new CommandSettings(
+                List.of("sh", "-c", "echo ERROR >&2; seq 100000; exit 1"),
+                Set.of(CommandSettings.Feature.KEEP_OUTPUT),
+                Optional.empty(),
+                OptionalInt.empty(),
+                0,
+                Duration.ZERO);
+
+        RunResult result =
+                new CommandRunner(settings, Optional.empty(), clock.shutdown(), clock.host()).run(() -> true);
+
+        assertThat(result.output()).hasSizeLessThanOrEqualTo(OutputTail.SIZE).contains("ERROR\n", "\n99000\n");
     }
 
     private CommandRunner failing(Optional<Duration> timeout) {

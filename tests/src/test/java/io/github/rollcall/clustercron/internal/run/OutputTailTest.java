@@ -15,7 +15,7 @@ class OutputTailTest {
         for (int i = 0; i < 200; i++) {
             String chunk = (i + ",").repeat(random.nextInt(i % 10 == 9 ? 8_000 : 300));
             all.append(chunk);
-            tail.append((chunk + "unused").getBytes(StandardCharsets.UTF_8), chunk.length());
+            tail.appendOutput((chunk + "unused").getBytes(StandardCharsets.UTF_8), chunk.length());
 
             assertThat(tail.text()).isEqualTo(all.substring(Math.max(0, all.length() - OutputTail.SIZE)));
         }
@@ -26,8 +26,31 @@ class OutputTailTest {
         byte[] bytes = "€".repeat(4_000).getBytes(StandardCharsets.UTF_8);
         OutputTail tail = new OutputTail();
 
-        tail.append(bytes, bytes.length);
+        tail.appendOutput(bytes, bytes.length);
 
         assertThat(tail.text()).isEqualTo("€".repeat(3_333));
+    }
+
+    @Test
+    void theEndOfStderrIsKeptExactlyOnceWhereverItIs() {
+        for (int after = OutputTail.SIZE - 20; after < OutputTail.SIZE + 20; after++) {
+            OutputTail tail = new OutputTail();
+            tail.appendOutput(new byte[OutputTail.SIZE], OutputTail.SIZE);
+            tail.appendError("ERROR".getBytes(StandardCharsets.UTF_8), 5);
+            tail.appendOutput("o".repeat(after).getBytes(StandardCharsets.UTF_8), after);
+
+            assertThat(tail.text()).hasSize(OutputTail.SIZE).matches("\0*ERROR\n?o+");
+        }
+    }
+
+    @Test
+    void muchStderrLeavesRoomForTheEndOfStdout() {
+        OutputTail tail = new OutputTail();
+        byte[] error = ("€".repeat(9_000) + "\n").getBytes(StandardCharsets.UTF_8);
+        tail.appendError(error, error.length);
+        assertThat(tail.text()).isEqualTo("€".repeat(3_333) + "\n");
+
+        tail.appendOutput("o".repeat(20_000).getBytes(StandardCharsets.UTF_8), 20_000);
+        assertThat(tail.text()).isEqualTo("€".repeat(666) + "\n" + "o".repeat(7_999));
     }
 }

@@ -16,8 +16,8 @@ class StalledOutputTest {
     void theWaitForOutputEndsIfTheDestinationStalls() throws IOException {
         try (PipedInputStream neverRead = new PipedInputStream(16)) {
             PrintStream destination = new PrintStream(new PipedOutputStream(neverRead));
-            OutputPump pump =
-                    OutputPump.start(new ByteArrayInputStream(new byte[1_000]), new OutputTail(), destination);
+            OutputPump pump = OutputPump.start(
+                    new ByteArrayInputStream(new byte[1_000]), new OutputTail()::appendOutput, destination);
 
             assertTimeoutPreemptively(Duration.ofMinutes(1), () -> pump.drain(Duration.ofMillis(100)));
         }
