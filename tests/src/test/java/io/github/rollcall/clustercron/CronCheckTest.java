@@ -116,6 +116,16 @@ class CronCheckTest {
     }
 
     @Test
+    void aDemandForTheEncryptionHeaderGetsTheRemedyOfTheRun() {
+        s3.demandEncryption();
+        s3.on("GET /" + bucket + "/?", S3Proxy.Fault.NONE, S3Proxy.Fault.DENIED);
+
+        CheckReport report = CheckReport.of(withS3().run());
+
+        assertThat(report.row("S3 write").remedy()).contains("s3:PutObject", "add --sse or --kms-key");
+    }
+
+    @Test
     void everyProblemIsReportedInOneRun() {
         CheckReport report = CheckReport.of(check(
                         "i-0123",

@@ -29,8 +29,14 @@ final class Denial {
         return RollcallException.withRemedy(
                 ExitCode.REFUSED,
                 tested.action() + " is denied on " + tested.resource() + ": " + error.problem(),
-                remedy(missing, message),
+                remedy(missing, message) + furtherRemedies(error),
                 error.getCause());
+    }
+
+    /** The first remedy of a denial is general, and is replaced. Those after it come from code that knows the request. */
+    private static String furtherRemedies(RollcallException error) {
+        int end = error.remedy().indexOf("; ");
+        return end < 0 ? "" : error.remedy().substring(end);
     }
 
     /** A request can need an action of another service, such as KMS for an encrypted object. */

@@ -235,6 +235,22 @@ class SetUpCheckTest {
         }
     }
 
+    @Test
+    void aDeniedUploadNamesTheOptionsForEncryption() {
+        try (S3Proxy proxy = S3Proxy.before(Moto.shared())) {
+            InProcess backup =
+                    check("--backup", store, "--endpoints=" + node.clientUrl()).aws(proxy.url());
+            proxy.on("POST /.+", S3Proxy.Fault.DENIED);
+            assertThat(CheckReport.of(backup.run()).row("store write").remedy()).contains("use --kms-key");
+
+            proxy.demandEncryption();
+            assertThat(CheckReport.of(backup.args("--no-sse").run())
+                            .row("store write")
+                            .remedy())
+                    .contains("s3:PutObject", "replace --no-sse with --sse or --kms-key");
+        }
+    }
+
     private CheckReport backUpBehindWebPage(String requests) {
         try (S3Proxy proxy = S3Proxy.before(Moto.shared())) {
             proxy.on(requests, Collections.nCopies(30, S3Proxy.Fault.WEB_PAGE).toArray(S3Proxy.Fault[]::new));

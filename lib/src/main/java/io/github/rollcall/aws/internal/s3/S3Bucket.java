@@ -211,7 +211,7 @@ public final class S3Bucket {
 
     /** Uploads a file of any size. The object appears complete or not at all. */
     public void upload(String key, FileRange content, Map<String, String> metadata) {
-        uploading(key, upload -> upload.file(content, metadata));
+        namingHeader(() -> uploading(key, upload -> upload.file(content, metadata)));
     }
 
     /**
@@ -220,7 +220,7 @@ public final class S3Bucket {
      * @return the reason why the upload could not be aborted. It was then completed, and the caller must delete the object.
      */
     public Optional<RollcallException> rehearseUpload(String key, String text) {
-        return uploading(key, upload -> upload.rehearse(text));
+        return namingHeader(() -> uploading(key, upload -> upload.rehearse(text)));
     }
 
     /** Aborts an upload that does not exist. S3 may reject that with {@code NoSuchUpload} before it checks the permission. */
@@ -300,14 +300,22 @@ public final class S3Bucket {
             return upload.get();
         } catch (RollcallException denied) {
             if (!isUndecided || !AwsErrors.isDenied(denied)) {
-                throw denied;
+                throw S3Errors.withHeaderRemedy(denied, encryption);
             }
             try {
                 encryption = call(s3 -> DefaultEncryption.of(s3, name));
             } catch (RollcallException unknown) {
-                throw unknown.isTransient() ? unknown : S3Errors.withHeaderRemedy(denied);
+                throw unknown.isTransient() ? unknown : S3Errors.withHeaderRemedy(denied, encryption);
             }
+            return withRequiredEncryption(upload);
+        }
+    }
+
+    private <T> T namingHeader(Supplier<T> upload) {
+        try {
             return upload.get();
+        } catch (RollcallException e) {
+            throw S3Errors.withHeaderRemedy(e, encryption);
         }
     }
 

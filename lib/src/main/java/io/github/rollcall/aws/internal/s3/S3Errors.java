@@ -61,15 +61,29 @@ final class S3Errors {
                 : failure;
     }
 
-    /** Names the remedies for an upload that requested no encryption and was denied. */
-    static RollcallException withHeaderRemedy(RollcallException denied) {
+    /** Adds the options that would send another encryption header to the failure of an upload, if the upload was denied. */
+    static RollcallException withHeaderRemedy(RollcallException failure, Encryption requested) {
+        // A denial by KMS shows that the bucket has accepted the header.
+        if (!AwsErrors.isDenied(failure) || failure.problem().contains("perform: kms:")) {
+            return failure;
+        }
         return RollcallException.withRemedy(
-                denied.exit(),
-                denied.problem(),
-                denied.remedy()
-                        + "; if the bucket policy demands an encryption header, add --sse or --kms-key, or allow"
-                        + " s3:GetEncryptionConfiguration",
-                denied.getCause());
+                failure.exit(),
+                failure.problem(),
+                failure.remedy() + "; if the bucket policy demands " + demand(requested),
+                failure.getCause());
+    }
+
+    private static String demand(Encryption requested) {
+        if (requested instanceof Encryption.S3Managed) {
+            return "a KMS key, use --kms-key";
+        }
+        if (requested instanceof Encryption.Kms) {
+            return "other encryption, use --sse or another --kms-key";
+        }
+        return requested instanceof Encryption.BucketDefault
+                ? "an encryption header, replace --no-sse with --sse or --kms-key"
+                : "an encryption header, add --sse or --kms-key, or allow s3:GetEncryptionConfiguration";
     }
 
     /** Returns a value that every response of S3 has. If it is missing, the response came from something else. */
