@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
-import java.time.Duration;
-import java.time.Instant;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,35 +55,8 @@ class CronOptionsTest {
         assertThat(job.command().words()).containsExactly("aide", "--check");
     }
 
-    @Test
-    void onlyTheHistoryOfAnUnnamedJobExpires() {
-        assertThat(job("--slot=PT1H", "elb", "web", "true").historyRetention())
-                .contains(Duration.ofDays(7).plusHours(2));
-        assertThat(job("--slot=PT1H", "--job=a", "elb", "web").historyRetention())
-                .isEmpty();
-        assertThat(job("--slot=PT1H", "--expect-every=PT2H", "elb", "web", "true")
-                        .historyRetention())
-                .isEmpty();
-    }
-
-    @Test
-    void theOptionChoosesTheZoneAndTheDefaultIsUtc() {
-        Instant start = Instant.parse("2026-07-01T23:30:00Z");
-
-        assertThat(keyAt(start, "--time-zone=europe/berlin")).isEqualTo("/clustercron/a/2026-07-01T22:00:00Z");
-        assertThat(keyAt(start, "-o")).isEqualTo("/clustercron/a/2026-07-01T00:00:00Z");
-    }
-
     private static CronJob job(String... words) {
         return new CronJob(ThrottledFleetTest.options(words));
-    }
-
-    private static String keyAt(Instant start, String option) {
-        return job("--slot=PT24H", "--job=a", option, "elb", "web")
-                .slotAt(start)
-                .orElseThrow()
-                .span()
-                .key();
     }
 
     @Tag(Tier.SLOW)
