@@ -149,7 +149,10 @@ class S3ContractTest {
         assertThat(head.eTag())
                 .as("the ETag, which ends with the number of parts")
                 .endsWith("-2\"");
-        assertThat(head.checksumCRC32()).startsWith(checksumOfParts(bytes));
+        // A compatible store such as SeaweedFS does not return this checksum. A restore does not need it.
+        if (head.checksumCRC32() != null || System.getenv("AWS_ENDPOINT_URL_S3") == null) {
+            assertThat(head.checksumCRC32()).as("S3's checksum").startsWith(checksumOfParts(bytes));
+        }
 
         // The download fails unless the SHA-256 digest matches both the content and the key.
         store.download(backup, folder.resolve("copy"));
