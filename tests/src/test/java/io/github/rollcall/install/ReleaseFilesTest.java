@@ -24,11 +24,12 @@ class ReleaseFilesTest {
     private static final Path ROOT = ToolRunner.root();
 
     @Test
-    void theReleaseWorkflowPassesActionlint() {
+    void theWorkflowsPassActionlint() {
         Path actionlint = Servers.cache().resolve("conda/actionlint/bin/actionlint");
         assumeTrue(Files.isExecutable(actionlint), "no actionlint: run tests/servers actionlint");
 
-        Run run = ToolRunner.command(actionlint.toString(), ".github/workflows/release.yml")
+        Run run = ToolRunner.command(actionlint.toString())
+                .args(".github/workflows/release.yml", ".github/workflows/test.yml")
                 .env("PATH", actionlint.getParent() + ":" + System.getenv("PATH"))
                 .start(ROOT, "");
 
