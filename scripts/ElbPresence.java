@@ -15,7 +15,6 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.ec2.IdentityOptions;
-import io.github.rollcall.ec2.InstanceVpc;
 import io.github.rollcall.elbpresence.ElbPresenceCheck;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.TimingOptions;
@@ -28,7 +27,6 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -162,9 +160,7 @@ class ElbPresence extends Tool {
                 hooks.lifecycle(leave, identity, clients));
         service.add(names, refs);
         if (everywhere) {
-            // The metadata service knows only the VPC of the instance on which this runs.
-            service.addEverywhere(
-                    () -> isGiven("--instance-id") ? Optional.empty() : InstanceVpc.read(identity.metadata()));
+            service.addEverywhere(identity);
         }
         if (mode.status) {
             return service.printStatus();

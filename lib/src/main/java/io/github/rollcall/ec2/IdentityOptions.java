@@ -53,6 +53,11 @@ public final class IdentityOptions extends OptionGroup {
         return instanceId != null;
     }
 
+    /** Returns true if {@code --private-ip} names the address, which is then the only one that counts. */
+    public boolean isPrivateIpGiven() {
+        return privateIp != null;
+    }
+
     /** The metadata service that {@link #instance()} asks: for others that need it, so that it is asked only once. */
     public synchronized InstanceMetadataClient metadata() {
         if (metadata == null) {

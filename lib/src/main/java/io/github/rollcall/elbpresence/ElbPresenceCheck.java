@@ -1,5 +1,6 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.AwsChecks;
 import io.github.rollcall.aws.internal.MetadataChecks;
@@ -11,7 +12,6 @@ import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.ec2.InstanceVpc;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Reason;
@@ -130,8 +130,9 @@ public final class ElbPresenceCheck {
     private Map<String, InstanceIdentity> search(InstanceIdentity instance) {
         Map<String, InstanceIdentity> labels = new TreeMap<>();
         MembershipSearch search =
-                new MembershipSearch(aws, () -> instance, () -> ownMetadata().flatMap(InstanceVpc::read));
-        if (mode == Mode.DEREGISTER_ONLY) {
+                new MembershipSearch(aws, () -> instance, () -> AddressLookup.vpc(identity));
+        search.lookUpAddressesWith(AddressLookup.of(aws, identity, Timeline.system())::find);
+        if (mode == Mode.DEREGISTER_ONLY || AddressLookup.hasAddress(instance)) {
             search.resumeWithAddressLookup(found -> labels.put(found.label(), found.instance()));
         } else {
             search.resume((label, loadBalancer) -> labels.put(label, instance));

@@ -1,5 +1,6 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.lifecycle.Lifecycle;
@@ -84,7 +85,15 @@ public final class ElbPresenceService {
      * @param vpc returns the ID of the instance's VPC if it is known; other VPCs can use the same addresses
      */
     public void addEverywhere(Supplier<Optional<String>> vpc) {
-        targets.addEverywhere(vpc);
+        targets.addEverywhere(vpc, AddressLookup.inEc2(aws, timeline));
+    }
+
+    /**
+     * Covers every load balancer and target group as {@link #addEverywhere(Supplier)} does. Unless the options name the instance or its
+     * address, the search includes the addresses of all network interfaces of this host.
+     */
+    public void addEverywhere(IdentityOptions identity) {
+        targets.addEverywhere(() -> AddressLookup.vpc(identity), AddressLookup.of(aws, identity, timeline));
     }
 
     /**

@@ -30,6 +30,8 @@ import org.jspecify.annotations.NullMarked;
 /** The targets of one run, which are named on the command line or found by a search. One thread at a time may use it. */
 @NullMarked
 final class TargetSet {
+    private record Search(MembershipSearch groups, AddressLookup addresses) {}
+
     private final Log log = Log.of("elb-presence");
     private final AwsClients aws;
     private final Supplier<InstanceIdentity> identity;
@@ -37,7 +39,7 @@ final class TargetSet {
     private final ChangeHistory changes = new ChangeHistory();
     private final OtherPorts otherPorts = new OtherPorts();
     private final Map<String, Target> byKey = new LinkedHashMap<>();
-    private Optional<MembershipSearch> search = Optional.empty();
+    private Optional<Search> search = Optional.empty();
 
     TargetSet(AwsClients aws, Supplier<InstanceIdentity> identity, Timeline timeline) {
         this.aws = aws;
@@ -57,8 +59,10 @@ final class TargetSet {
         return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
     }
 
-    void addEverywhere(Supplier<Optional<String>> vpc) {
-        search = Optional.of(new MembershipSearch(aws, identity, vpc));
+    void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
+        MembershipSearch groups = new MembershipSearch(aws, identity, vpc);
+        groups.lookUpAddressesWith(addresses::find);
+        search = Optional.of(new Search(groups, addresses));
     }
 
     List<Target> all() {
@@ -105,7 +109,7 @@ final class TargetSet {
                     .within(patience)
                     .clock(timeline::nanoTime, Period.endless(timeline)::sleep)
                     .logging(new OutageLog(log))
-                    .get(() -> polling.call(() -> resume(search.get(), withoutAddress, target -> {})));
+                    .get(() -> polling.call(() -> resume(search.get().groups, withoutAddress, target -> {})));
             return ExitCode.OK;
         } catch (RollcallException e) {
             logIncomplete(e);
@@ -115,13 +119,10 @@ final class TargetSet {
 
     private LeaveOutcome resume(MembershipSearch everywhere, WithoutAddress withoutAddress, Consumer<Target> found) {
         InstanceIdentity instance = identity.get();
-        if (withoutAddress == WithoutAddress.LOOK_UP) {
+        if (withoutAddress == WithoutAddress.LOOK_UP || AddressLookup.hasAddress(instance)) {
             everywhere.resumeWithAddressLookup(result -> addFound(result, found));
         } else {
-            everywhere.resume((label, loadBalancer) ->
-                    addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
-        }
-        if (withoutAddress == WithoutAddress.WARN && instance.privateIp() == null && instance.ipv6() == null) {
+            everywhere.resume((label, loadBalancer) -> addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
             log.warn("target groups of type ip were not searched because the instance's address is unknown;"
                     + " add --private-ip");
         }
@@ -150,23 +151,26 @@ final class TargetSet {
 
     /** Stands for every target that the search has not found yet. */
     private final class SearchRoute implements Route {
-        private final MembershipSearch everywhere;
+        private final Search everywhere;
         private final Consumer<Target> found;
 
-        SearchRoute(MembershipSearch everywhere, Consumer<Target> found) {
+        SearchRoute(Search everywhere, Consumer<Target> found) {
             this.everywhere = everywhere;
             this.found = found;
         }
 
         @Override
         public LeaveOutcome withdraw(Period period, Trigger trigger) {
+            everywhere.addresses.setForHook(trigger.isForHook());
             try {
-                return resume(everywhere, WithoutAddress.LOOK_UP, found);
+                return resume(everywhere.groups, WithoutAddress.LOOK_UP, found);
             } catch (RollcallException e) {
                 if (e.isTransient()) {
                     throw e;
                 }
-                return new LeaveOutcome.Misconfigured(e);
+                return everywhere.addresses.hasGivenUp()
+                        ? new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage())))
+                        : new LeaveOutcome.Misconfigured(e);
             }
         }
 

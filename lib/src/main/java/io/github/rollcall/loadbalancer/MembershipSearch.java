@@ -1,5 +1,8 @@
 package io.github.rollcall.loadbalancer;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.HashMap;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.InstanceAddresses;
@@ -67,6 +70,7 @@ public final class MembershipSearch {
     private List<TargetGroup> skippedGroups = List.of();
     private Optional<Map<String, Set<String>>> addressesByVpc = Optional.empty();
     private final List<Match> addressMatches = new ArrayList<>();
+    private Function<InstanceIdentity, Map<String, Set<String>>> lookup;
 
     /**
      * Creates a search without making a call.
@@ -77,6 +81,21 @@ public final class MembershipSearch {
         this.aws = aws;
         this.identity = identity;
         this.vpc = vpc;
+        lookup = instance -> hasAddress(instance) ? Map.of() : InstanceAddresses.byVpc(aws, instance.id());
+    }
+
+    private static boolean hasAddress(InstanceIdentity instance) {
+        return instance.privateIp() != null || instance.ipv6() != null;
+    }
+
+    /**
+     * Replaces the lookup of {@link #resumeWithAddressLookup}. It is also called for an instance whose address is known, if the region has
+     * a target group of type {@code ip}.
+     *
+     * @param lookup returns the instance's addresses in canonical form, by the ID of their VPC or by an empty string if that is unknown
+     */
+    public void lookUpAddressesWith(Function<InstanceIdentity, Map<String, Set<String>>> lookup) {
+        this.lookup = lookup;
     }
 
     /** Also searches for these addresses of the instance, in canonical form. Call it before {@link #resume}. */
@@ -111,7 +130,7 @@ public final class MembershipSearch {
         List<RollcallException> failures = new ArrayList<>();
         attempt(() -> searchClassic(instance, found), failures);
         List<RollcallException> groupFailures = new ArrayList<>();
-        attempt(() -> searchGroups(instance, found, groupFailures), groupFailures);
+        attempt(() -> searchGroups(instance, found, skipped, groupFailures), groupFailures);
         // The lookup comes last, so that an unreachable EC2 does not delay the results that need no address.
         if (skipped == SkippedGroups.LOOK_UP_ADDRESSES) {
             attempt(() -> searchSkippedGroups(instance, found, groupFailures), groupFailures);
@@ -132,18 +151,23 @@ public final class MembershipSearch {
         }
         for (TargetGroup group : skippedGroups) {
             if (!members(group, TargetGroupClient.of(client(), group, null)).isEmpty()) {
-                Map<String, Set<String>> addresses = lookUpAddresses(instance, group);
-                addressesByVpc = Optional.of(addresses);
-                addresses.values().forEach(otherAddresses::addAll);
-                searchGroups(instance, found, failures);
+                include(lookUpAddresses(instance, group));
+                if (!otherAddresses.isEmpty()) {
+                    searchGroups(instance, found, SkippedGroups.IGNORE, failures);
+                }
                 return;
             }
         }
     }
 
+    private void include(Map<String, Set<String>> addresses) {
+        addressesByVpc = Optional.of(addresses);
+        addresses.values().forEach(otherAddresses::addAll);
+    }
+
     private Map<String, Set<String>> lookUpAddresses(InstanceIdentity instance, TargetGroup group) {
         try {
-            return InstanceAddresses.byVpc(aws, instance.id());
+            return lookup.apply(instance);
         } catch (RollcallException e) {
             throw RollcallException.withRemedy(
                     e.isTransient() ? e.exit() : ExitCode.CONFIG,
@@ -175,10 +199,17 @@ public final class MembershipSearch {
                         found.accept(new Found("elb/" + name, new ClassicLoadBalancer(client, name), instance)));
     }
 
-    private void searchGroups(InstanceIdentity instance, Consumer<Found> found, List<RollcallException> failures) {
+    private void searchGroups(InstanceIdentity instance, Consumer<Found> found, SkippedGroups skipped, List<RollcallException> failures) {
         List<TargetGroup> all = AwsErrors.translate(() ->
                 client().describeTargetGroupsPaginator().targetGroups().stream().toList());
-        boolean hasAddress = instance.privateIp() != null || instance.ipv6() != null || !otherAddresses.isEmpty();
+        BooleanSupplier lacksOtherAddresses = () -> skipped == SkippedGroups.LOOK_UP_ADDRESSES
+                && hasAddress(instance)
+                && addressesByVpc.isEmpty()
+                && all.stream().anyMatch(group -> group.targetType() == TargetTypeEnum.IP);
+        if (lacksOtherAddresses.getAsBoolean()) {
+            attempt(() -> include(lookup.apply(instance)), failures);
+        }
+        boolean hasAddress = hasAddress(instance) || !otherAddresses.isEmpty();
         skippedGroups = all.stream()
                 .filter(group -> group.targetType() == TargetTypeEnum.IP && !hasAddress)
                 .toList();
@@ -201,7 +232,9 @@ public final class MembershipSearch {
                             addressMatches.add(match);
                         }
                     }
-                    searchedGroups.add(arn);
+                    if (!lacksOtherAddresses.getAsBoolean()) {
+                        searchedGroups.add(arn);
+                    }
                 },
                 failures));
     }
@@ -241,33 +274,30 @@ public final class MembershipSearch {
 
     /** If the VPC is unknown, addresses are reported only after all groups were searched and they are in one VPC. */
     private void reportAddresses(Consumer<Found> found, List<RollcallException> groupFailures) {
-        if (addressMatches.isEmpty()) {
-            return;
+        Map<String, Set<String>> known = new HashMap<>(addressesByVpc.orElse(Map.of()));
+        known.remove("");
+        List<Match> inUnknownVpc = new ArrayList<>();
+        for (Match match : addressMatches) {
+            if (known.getOrDefault(match.group.vpcId(), Set.of()).contains(match.memberId)) {
+                report(match, found);
+            } else if (known.values().stream().noneMatch(addresses -> addresses.contains(match.memberId))) {
+                inUnknownVpc.add(match);
+            }
         }
-        if (addressesByVpc.isPresent()) {
-            Map<String, Set<String>> addresses = addressesByVpc.get();
-            addressMatches.stream()
-                    .filter(match -> addresses
-                            .getOrDefault(match.group.vpcId(), Set.of())
-                            .contains(match.memberId))
-                    .forEach(match -> report(match, found));
+        if (inUnknownVpc.isEmpty()) {
             return;
         }
         Optional<String> own = vpc.get();
         if (own.isPresent()) {
-            addressMatches.stream()
+            inUnknownVpc.stream()
                     .filter(match -> own.get().equals(match.group.vpcId()))
                     .forEach(match -> report(match, found));
-        } else if (addressMatches.stream()
-                        .map(match -> match.group.vpcId())
-                        .distinct()
-                        .count()
-                > 1) {
+        } else if (inUnknownVpc.stream().map(match -> match.group.vpcId()).distinct().count() > 1) {
             throw new RollcallException(
                     ExitCode.CONFIG,
                     "target groups in several VPCs have this address; name the right ones with --target-group");
         } else if (groupFailures.isEmpty()) {
-            addressMatches.forEach(match -> report(match, found));
+            inUnknownVpc.forEach(match -> report(match, found));
         }
     }
 

@@ -1,5 +1,10 @@
 package io.github.rollcall.elbpresence;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.compatibility.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -17,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the manual's command for completing another instance's termination hook. */
+/** Tests how {@code --everywhere} finds an instance's addresses, and the manual's command for completing another instance's hook. */
 class RemoteHookTest {
     private static final String ADDRESS = "10.0.0.1";
     private static final String SECOND_ADDRESS = "10.0.0.3";
@@ -104,6 +109,71 @@ class RemoteHookTest {
             }
         } finally {
             ec2.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--dry-run", "--check"})
+    void anInstanceThatEc2NoLongerListsIsOnlyAWarning(String mode) throws IOException {
+        leaveAsUnknownInstance(InProcess.script("ElbPresence"), mode, "warning: EC2 has no instance i-1");
+    }
+
+    @Test
+    void anInstanceThatEc2NoLongerListsWasOnlyAWarningIn040() throws IOException {
+        leaveAsUnknownInstance(Release.V0_4_0.tool("ElbPresence"), "", "warning");
+    }
+
+    private static void leaveAsUnknownInstance(ToolCommand tool, String mode, String warning) throws IOException {
+        HttpServer ec2 = ec2("unknown instance");
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                MetadataServer otherHost = MetadataServer.of("i-2", "10.0.0.2")) {
+            Balancer byId = aws.targetGroup("web").with("i-1");
+            Balancer byAddress = aws.ipTargetGroup("api").with("10.0.9.9");
+
+            ToolRun run = tool.aws(aws.url())
+                    .env("AWS_ENDPOINT_URL_EC2", "http://127.0.0.1:" + ec2.getAddress().getPort())
+                    .on(otherHost)
+                    .args(("--deregister-only --everywhere --instance-id i-1 " + mode).split(" "))
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.err()).contains(warning);
+            assertThat(byId.state("i-1").isRegistered()).isEqualTo(!mode.isEmpty());
+            assertThat(byAddress.state("10.0.9.9").isRegistered()).isTrue();
+        } finally {
+            ec2.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--deregister-only,                       " + VPC + ", true,  false",
+        "--deregister-only,                       vpc-2,       false, true",
+        "--deregister-only --private-ip 10.0.0.1, " + VPC + ", false, true",
+        "--status,                                " + VPC + ", true,  true"
+    })
+    void theInstanceFindsItsOwnAddressesWithoutEc2(String mode, String secondVpc, boolean isFound, boolean stays) {
+        String macs = "/latest/meta-data/network/interfaces/macs/";
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                MetadataServer metadata = MetadataServer.of("i-1", ADDRESS)) {
+            metadata.with(macs, "02:00:00:00:00:01/\n02:00:00:00:00:02/")
+                    .with(macs + "02:00:00:00:00:01/vpc-id", VPC)
+                    .with(macs + "02:00:00:00:00:01/local-ipv4s", ADDRESS)
+                    .with(macs + "02:00:00:00:00:02/vpc-id", secondVpc)
+                    .with(macs + "02:00:00:00:00:02/local-ipv4s", "10.0.0.4\n" + SECOND_ADDRESS);
+            Balancer api = aws.ipTargetGroup("api").with(ADDRESS, SECOND_ADDRESS, "10.0.9.9");
+
+            var run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
+                    .on(metadata)
+                    .args(("--everywhere " + mode).split(" "))
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.out() + run.err()).contains(ADDRESS);
+            assertThat((run.out() + run.err()).contains(SECOND_ADDRESS)).as("%s", run).isEqualTo(isFound);
+            assertThat(api.state(SECOND_ADDRESS).isRegistered()).isEqualTo(stays);
+            assertThat(api.state("10.0.9.9").isRegistered()).isTrue();
         }
     }
 

@@ -60,12 +60,9 @@ public final class InstanceAddresses {
      * @throws RollcallException if the request fails, or if EC2 does not know the instance or its addresses
      */
     public static Map<String, Set<String>> byVpc(AwsClients aws, String id) {
-        return find(aws, id).orElseThrow(() -> unknown(aws, id));
-    }
-
-    /** Returns the error for an instance that EC2 does not list. */
-    public static RollcallException unknown(AwsClients aws, String id) {
-        return new RollcallException(ExitCode.CONFIG, "EC2 has no instance " + id + " in " + aws.region());
+        return find(aws, id)
+                .orElseThrow(() ->
+                        new RollcallException(ExitCode.CONFIG, "EC2 has no instance " + id + " in " + aws.region()));
     }
 
     /** Returns the addresses as {@link #byVpc} does, or nothing if EC2 does not know the instance. */
