@@ -31,10 +31,8 @@ import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.tool.RollcallException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -207,12 +205,7 @@ public final class EtcdPresenceCheck {
     }
 
     private void checkNotices(Checklist list) {
-        Set<Reason> notices = EnumSet.noneOf(Reason.class);
-        notices.addAll(drain.leave().reasons());
-        if (drain.hooks().isEnabled() && !identity.isInstanceIdGiven()) {
-            notices.add(Reason.SCALE_IN);
-        }
-        NoticeChecks.add(list, identity.metadata(), notices);
+        NoticeChecks.add(list, identity, drain.leave(), drain.hooks());
     }
 
     private void checkAws(

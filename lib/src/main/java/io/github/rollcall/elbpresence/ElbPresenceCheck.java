@@ -1,6 +1,5 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.AwsChecks;
 import io.github.rollcall.aws.internal.MetadataChecks;
@@ -22,12 +21,11 @@ import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
-import java.util.EnumSet;
+import io.github.rollcall.tool.internal.Timeline;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -129,8 +127,7 @@ public final class ElbPresenceCheck {
     /** Returns the label of each target that has the instance, and the instance with its address in that target. */
     private Map<String, InstanceIdentity> search(InstanceIdentity instance) {
         Map<String, InstanceIdentity> labels = new TreeMap<>();
-        MembershipSearch search =
-                new MembershipSearch(aws, () -> instance, () -> AddressLookup.vpc(identity));
+        MembershipSearch search = new MembershipSearch(aws, () -> instance, () -> AddressLookup.vpc(identity));
         search.lookUpAddressesWith(AddressLookup.of(aws, identity, Timeline.system())::find);
         if (mode == Mode.DEREGISTER_ONLY || AddressLookup.hasAddress(instance)) {
             search.resumeWithAddressLookup(found -> labels.put(found.label(), found.instance()));
@@ -156,12 +153,7 @@ public final class ElbPresenceCheck {
         if (mode == Mode.STATUS) {
             return;
         }
-        Set<Reason> notices = EnumSet.noneOf(Reason.class);
-        notices.addAll(leave.reasons());
-        if (hooks.isEnabled() && !identity.isInstanceIdGiven()) {
-            notices.add(Reason.SCALE_IN);
-        }
-        NoticeChecks.add(list, identity.metadata(), notices);
+        NoticeChecks.add(list, identity, leave, hooks);
         HookChecks.add(list, account, instance, hooks);
     }
 

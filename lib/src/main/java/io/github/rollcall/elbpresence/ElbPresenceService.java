@@ -1,7 +1,7 @@
 package io.github.rollcall.elbpresence;
 
-import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;

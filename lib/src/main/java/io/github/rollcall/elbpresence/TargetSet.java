@@ -122,7 +122,8 @@ final class TargetSet {
         if (withoutAddress == WithoutAddress.LOOK_UP || AddressLookup.hasAddress(instance)) {
             everywhere.resumeWithAddressLookup(result -> addFound(result, found));
         } else {
-            everywhere.resume((label, loadBalancer) -> addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
+            everywhere.resume((label, loadBalancer) ->
+                    addFound(new MembershipSearch.Found(label, loadBalancer, instance), found));
             log.warn("target groups of type ip were not searched because the instance's address is unknown;"
                     + " add --private-ip");
         }
@@ -169,7 +170,8 @@ final class TargetSet {
                     throw e;
                 }
                 return everywhere.addresses.hasGivenUp()
-                        ? new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage())))
+                        ? new LeaveOutcome.Unknown(
+                                new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage())))
                         : new LeaveOutcome.Misconfigured(e);
             }
         }

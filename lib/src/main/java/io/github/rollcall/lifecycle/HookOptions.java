@@ -3,13 +3,13 @@ package io.github.rollcall.lifecycle;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.lifecycle.internal.HookNotices;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.internal.Timeline;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -98,11 +98,9 @@ public final class HookOptions extends OptionGroup {
         List<HookClient> clients = hooks.values().stream()
                 .map(hook -> new HookClient(hook, api, timeline))
                 .toList();
-        // A launch hook also needs the target state: the instance waits again when it leaves a warm pool.
-        Set<Reason> targetState = Set.of(Reason.SCALE_IN);
-        Set<Reason> implied = hooks.containsKey(Hook.Kind.TERMINATION) ? targetState : Set.of();
+        HookNotices notices = HookNotices.of(this);
         return new Lifecycle(
-                leave.reader(metadata, implied, targetState, timeline),
+                leave.reader(metadata, notices.leaveOn(), notices.read(), timeline),
                 clients,
                 Optional.of(new GroupStateReader(api, isRemote, timeline)),
                 timeline);

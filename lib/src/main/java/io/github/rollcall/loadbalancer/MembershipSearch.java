@@ -1,8 +1,5 @@
 package io.github.rollcall.loadbalancer;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.HashMap;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.InstanceAddresses;
@@ -12,6 +9,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +21,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
@@ -199,7 +199,8 @@ public final class MembershipSearch {
                         found.accept(new Found("elb/" + name, new ClassicLoadBalancer(client, name), instance)));
     }
 
-    private void searchGroups(InstanceIdentity instance, Consumer<Found> found, SkippedGroups skipped, List<RollcallException> failures) {
+    private void searchGroups(
+            InstanceIdentity instance, Consumer<Found> found, SkippedGroups skipped, List<RollcallException> failures) {
         List<TargetGroup> all = AwsErrors.translate(() ->
                 client().describeTargetGroupsPaginator().targetGroups().stream().toList());
         BooleanSupplier lacksOtherAddresses = () -> skipped == SkippedGroups.LOOK_UP_ADDRESSES
@@ -292,7 +293,11 @@ public final class MembershipSearch {
             inUnknownVpc.stream()
                     .filter(match -> own.get().equals(match.group.vpcId()))
                     .forEach(match -> report(match, found));
-        } else if (inUnknownVpc.stream().map(match -> match.group.vpcId()).distinct().count() > 1) {
+        } else if (inUnknownVpc.stream()
+                        .map(match -> match.group.vpcId())
+                        .distinct()
+                        .count()
+                > 1) {
             throw new RollcallException(
                     ExitCode.CONFIG,
                     "target groups in several VPCs have this address; name the right ones with --target-group");

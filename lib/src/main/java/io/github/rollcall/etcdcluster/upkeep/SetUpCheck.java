@@ -18,7 +18,6 @@ import io.github.rollcall.etcdcluster.internal.check.ProgramChecks;
 import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
-import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.tool.ExitCode;
@@ -26,10 +25,8 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -123,10 +120,6 @@ public final class SetUpCheck {
      */
     public int watch(WatchOptions watch, LeaveOptions leave, HookOptions hooks) {
         watch.check();
-        Set<Reason> notices = new HashSet<>(leave.reasons());
-        if (hooks.isEnabled()) {
-            notices.add(Reason.SCALE_IN);
-        }
         return Checklist.run(options, list -> {
             GroupRows host = GroupRows.ofMember(list, commands);
             if (commands.cluster.group() != null) {
@@ -146,7 +139,7 @@ public final class SetUpCheck {
                         : GroupRows.rootAccess(rows, commands.etcd, member);
                 EtcdChecks.writeUnobserved(rows, connection, "/etcd-aws-cluster/");
             });
-            NoticeChecks.add(list, commands.identity.metadata(), notices);
+            NoticeChecks.add(list, commands.identity, leave, hooks);
             HookChecks.add(list, host.aws(), host.instance(), hooks);
             if (store.isPresent()) {
                 backups(list, host.aws())

@@ -3,7 +3,10 @@ package io.github.rollcall.lifecycle.internal;
 import io.github.rollcall.check.internal.Checklist;
 import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.lifecycle.HookOptions;
+import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
@@ -17,19 +20,21 @@ import org.jspecify.annotations.NullMarked;
 public final class NoticeChecks {
     private NoticeChecks() {}
 
-    /**
-     * Adds a row for each notice.
-     *
-     * @param reasons the values of {@code --leave-on}, and {@link Reason#SCALE_IN} if a hook is named
-     */
-    public static void add(Checklist list, InstanceMetadataClient metadata, Set<Reason> reasons) {
+    /** Adds a row for each notice that the options need. For {@code --instance-id}, hooks can read the state from Auto Scaling instead. */
+    public static void add(Checklist list, IdentityOptions identity, LeaveOptions leave, HookOptions hooks) {
+        Set<Reason> reasons = EnumSet.noneOf(Reason.class);
+        reasons.addAll(leave.reasons());
+        if (!identity.isInstanceIdGiven()) {
+            reasons.addAll(HookNotices.of(hooks).read());
+        }
         if (reasons.isEmpty()) {
             return;
         }
+        InstanceMetadataClient metadata = identity.metadata();
         // Only a working metadata service makes the absence of a notice meaningful.
         Fact<String> service =
                 list.find("notices", () -> ownId(metadata), id -> Finding.ok("read for the instance " + id));
-        for (Reason reason : EnumSet.copyOf(reasons)) {
+        for (Reason reason : reasons) {
             list.add("notice " + reason, service, id -> describe(reason, metadata.readWithRetries(path(reason))));
         }
     }

@@ -31,7 +31,6 @@ import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -112,11 +111,7 @@ public final class AnnounceCheck {
                 id + " register",
                 Finding.notChecked(
                         "lbmanager registers and deregisters the member", "run lbmanager --check on its hosts"));
-        Set<Reason> notices = new HashSet<>(leave.reasons());
-        if (hooks.isEnabled()) {
-            notices.add(Reason.SCALE_IN);
-        }
-        NoticeChecks.add(list, identity.metadata(), notices);
+        NoticeChecks.add(list, identity, leave, hooks);
     }
 
     private boolean needsAws() {
