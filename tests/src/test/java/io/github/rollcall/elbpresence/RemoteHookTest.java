@@ -1,15 +1,13 @@
 package io.github.rollcall.elbpresence;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import io.github.rollcall.harness.ToolRun;
-import io.github.rollcall.harness.ToolCommand;
-import io.github.rollcall.compatibility.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -19,8 +17,10 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@code --everywhere} finds an instance's addresses, and the manual's command for completing another instance's hook. */
 class RemoteHookTest {
@@ -131,7 +131,9 @@ class RemoteHookTest {
             Balancer byAddress = aws.ipTargetGroup("api").with("10.0.9.9");
 
             ToolRun run = tool.aws(aws.url())
-                    .env("AWS_ENDPOINT_URL_EC2", "http://127.0.0.1:" + ec2.getAddress().getPort())
+                    .env(
+                            "AWS_ENDPOINT_URL_EC2",
+                            "http://127.0.0.1:" + ec2.getAddress().getPort())
                     .on(otherHost)
                     .args(("--deregister-only --everywhere --instance-id i-1 " + mode).split(" "))
                     .run();
@@ -171,7 +173,9 @@ class RemoteHookTest {
 
             assertThat(run.exit()).as("%s", run).isZero();
             assertThat(run.out() + run.err()).contains(ADDRESS);
-            assertThat((run.out() + run.err()).contains(SECOND_ADDRESS)).as("%s", run).isEqualTo(isFound);
+            assertThat((run.out() + run.err()).contains(SECOND_ADDRESS))
+                    .as("%s", run)
+                    .isEqualTo(isFound);
             assertThat(api.state(SECOND_ADDRESS).isRegistered()).isEqualTo(stays);
             assertThat(api.state("10.0.9.9").isRegistered()).isTrue();
         }

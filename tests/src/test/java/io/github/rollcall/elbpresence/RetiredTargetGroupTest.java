@@ -28,7 +28,8 @@ class RetiredTargetGroupTest {
     private static void scaleIn(ToolCommand tool) {
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
                 MetadataServer metadata = MetadataServer.of("i-1", "10.0.0.1")) {
-            Balancer api = aws.targetGroup("api").healthyAfter(Duration.ZERO).deregistrationDelay(Duration.ofSeconds(1));
+            Balancer api =
+                    aws.targetGroup("api").healthyAfter(Duration.ZERO).deregistrationDelay(Duration.ofSeconds(1));
             ScalingInstance instance = aws.group("web")
                     .terminationHook("drain", Duration.ofHours(1))
                     .instance("i-1")

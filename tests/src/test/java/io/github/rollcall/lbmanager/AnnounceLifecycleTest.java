@@ -3,15 +3,19 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.aws.StandInAutoScaling;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code announce} with notices and lifecycle hooks. */
 class AnnounceLifecycleTest extends LbManagerFixture {
@@ -100,6 +104,25 @@ class AnnounceLifecycleTest extends LbManagerFixture {
         await().until(() -> group.completions().size() == 1);
         assertThat(run.err()).containsOnlyOnce("lingering");
         assertThat(run.isAlive()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetiredTargetGroupDoesNotHoldTheHook(boolean isRelease040) {
+        group.terminationHook("drain").launch();
+        aws.with(group);
+        ToolCommand tool = isRelease040 ? Release.V0_4_0.tool("LbManager") : InProcess.script("LbManager");
+
+        try (ToolRun run = tool.aws(aws.url())
+                .on(metadata)
+                .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
+                .args("announce", "alb/us-east-1/retired/multiple", "--termination-hook", "drain")
+                .start()) {
+            run.awaitSaid(": ready", 1);
+            group.terminate();
+
+            await().until(() -> group.completions().size() == 1);
+        }
     }
 
     @Test
