@@ -9,8 +9,12 @@ import io.github.rollcall.install.Publisher;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Tool;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "publish",
@@ -28,10 +32,10 @@ import picocli.CommandLine.Option;
             "65:the checkout's catalog is malformed",
             "69:a tool cannot be built, or git cannot fetch or push",
             "70:internal error",
-            "78:the folder is not writable, or the folder or branch has other content"
+            "78:the folder is not writable or lacks the bundles for --release, or the folder or branch has other content"
         },
         footer = {
-            "  ./jbang publish --to /srv/www/rollcall --url https://tools.example.com/rollcall",
+            "  ./jbang publish --to /srv/www/rollcall --url https://tools.example.com/rollcall elb-presence",
             "  ./jbang publish --git origin"
         })
 class Publish extends Tool {
@@ -58,13 +62,32 @@ class Publish extends Tool {
             description = "With --git, also make the checkout's jbang-catalog.json use the published library.")
     private boolean updateCatalog;
 
+    @Option(
+            names = "--release",
+            paramLabel = "DIR",
+            description = "Add the other files of a release to the bundles in DIR. Requires --url and --catalog-url.")
+    private Path release;
+
+    @Option(
+            names = "--catalog-url",
+            paramLabel = "URL",
+            description = "With --release, the --url of the catalog's branch.")
+    private String catalogUrl;
+
+    @Parameters(paramLabel = "TOOL", description = "With --to, make bundles only of these tools (default: all).")
+    private List<String> tools = List.of();
+
     public static void main(String... args) {
         Tool.main(new Publish(), args);
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        check((to == null) != (git == null), "use either --to DIR or --git REMOTE");
+        long targets = Stream.of(to, git, release).filter(Objects::nonNull).count();
+        check(targets == 1, "use either --to DIR or --git REMOTE or --release DIR");
+        check(release == null || (url != null && catalogUrl != null), "--release requires --url and --catalog-url");
+        check(release != null || catalogUrl == null, "--catalog-url requires --release");
+        check(to != null || tools.isEmpty(), "the names of tools require --to");
         check(to == null || url != null, "--to requires --url");
         check(git != null || (branch == null && !updateCatalog), "--branch and --update-catalog require --git");
         String checkout = System.getenv("ROLLCALL_HOME");
@@ -73,7 +96,9 @@ class Publish extends Tool {
         Publisher publisher = new Publisher(Path.of(checkout), Path.of(repository), new Bundle(checkout, false)::make)
                 .withEarlierReleases();
         if (to != null) {
-            publisher.publish(to, url);
+            publisher.withBundlesOf(tools).publish(to, url);
+        } else if (release != null) {
+            publisher.completeRelease(release, url, catalogUrl);
         } else {
             String published = publisher.publishToBranch(git, branch != null ? branch : "catalog", url);
             if (updateCatalog) {

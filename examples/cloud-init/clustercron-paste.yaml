@@ -1,7 +1,7 @@
 #cloud-config
 # Like clustercron.yaml, but with the whole script in the user data, where you can change it. It downloads JBang from
-# jbang.dev, the libraries from Maven Central and Rollcall from your web server.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# jbang.dev, the libraries from Maven Central and Rollcall from its catalog.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /opt/rollcall/ClusterCron.java
     permissions: '0755'
@@ -9,8 +9,7 @@ write_files:
       @scripts/ClusterCron.java@
   - path: /opt/rollcall/jbang-catalog.json
     content: |
-      {"aliases": {"clustercron": {"script-ref": "ClusterCron.java",
-        "repositories": ["rollcall=https://rollcall.example.com/maven", "central"]}}}
+      {"aliases": {"clustercron": {"script-ref": "ClusterCron.java"}}}
   - path: /etc/cron.d/digest
     content: |
       PATH=/usr/local/bin:/usr/bin:/bin
@@ -21,13 +20,16 @@ write_files:
     permissions: '0755'
     content: |
       #!/bin/sh -e
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url --package jdk --package cron
       export HOME=/root PATH=/root/.jbang/bin:$PATH
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/jbang.sh https://sh.jbang.dev
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/jbang.sh https://sh.jbang.dev ||
+        { echo 'cannot download https://sh.jbang.dev' >&2; exit 69; }
       bash /run/jbang.sh app setup
-      jbang trust add $url/
-      jbang install@$url/jbang-catalog.json --from /opt/rollcall/jbang-catalog.json clustercron
+      catalog=https://catalog.example.com
+      jbang trust add $catalog/
+      jbang install@$catalog/jbang-catalog.json --from /opt/rollcall/jbang-catalog.json clustercron
       rm "$0"

@@ -3,7 +3,7 @@
 # timer starts the job, so the system needs no cron. Replace BUCKET and PREFIX with a place for the job's state in S3.
 # The instance's role needs clustercron-asg.json and clustercron-s3.json of examples/iam.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/clustercron-digest
     content: |
@@ -16,8 +16,9 @@ write_files:
     permissions: '0755'
     content: |
       #!/bin/sh -e
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url clustercron --start clustercron@digest.timer
       rm "$0"

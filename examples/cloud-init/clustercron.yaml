@@ -3,7 +3,7 @@
 # The instance's role needs examples/iam/clustercron.json. The clocks must be synchronized; most images include chrony.
 # Replace etcd.example.com with a DNS name that resolves to all members of your etcd cluster.
 # On Amazon Linux 2023 this installs cronie, which is deprecated there. clustercron-timer.yaml needs no cron.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/cron.d/digest
     content: |
@@ -16,8 +16,9 @@ write_files:
     permissions: '0755'
     content: |
       #!/bin/sh -e
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url clustercron --package cron
       rm "$0"

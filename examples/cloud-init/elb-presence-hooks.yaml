@@ -2,7 +2,7 @@
 # Runs nginx, keeps the instance in the target group "web" and completes the lifecycle hooks "ready" and "drain".
 # examples/terraform/web creates such a group. Its role needs elb-presence.json and lifecycle-hooks.json of examples/iam.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
     content: |
@@ -13,8 +13,9 @@ write_files:
     permissions: '0755'
     content: |
       #!/bin/sh -e
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url elb-presence --package nginx --start nginx --start elb-presence@nginx
       rm "$0"

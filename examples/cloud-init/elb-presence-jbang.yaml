@@ -1,26 +1,29 @@
 #cloud-config
 # Like elb-presence.yaml, but installs the tool with JBang instead of a bundle. It downloads JBang from jbang.dev, the
-# libraries from Maven Central and Rollcall from your web server.
+# libraries from Maven Central and Rollcall from its catalog.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
     content: |
-      ELB_NAME=web
+      TARGET_GROUP=web
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-elb-presence
     permissions: '0755'
     content: |
       #!/bin/sh -e
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url --package jdk --package nginx
       export HOME=/root PATH=/root/.jbang/bin:$PATH
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/jbang.sh https://sh.jbang.dev
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/jbang.sh https://sh.jbang.dev ||
+        { echo 'cannot download https://sh.jbang.dev' >&2; exit 69; }
       bash /run/jbang.sh app setup
-      jbang trust add $url/
-      jbang install@$url/jbang-catalog.json --from $url/jbang-catalog.json --systemd elb-presence
+      catalog=https://catalog.example.com
+      jbang trust add $catalog/
+      jbang install@$catalog/jbang-catalog.json --from $catalog/jbang-catalog.json --systemd elb-presence
       systemctl daemon-reload
       systemctl enable --now --no-block nginx elb-presence@nginx
       rm "$0"

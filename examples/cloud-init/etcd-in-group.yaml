@@ -4,7 +4,7 @@
 # group must allow ports 2379 and 2380 between the instances. examples/terraform and examples/cloudformation set all of this up.
 # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 and later. On Amazon Linux, etcd comes from
 # the SPAL repository, which that version introduced.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/etcd-in-group
     append: true
@@ -20,8 +20,9 @@ write_files:
     permissions: '0755'
     content: |
       #!/bin/sh -e
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url etcd-aws-cluster --package etcd --start etcd-in-group --start etcd-watch
       rm "$0"

@@ -4,7 +4,7 @@
 # Add --announce or --dns DOMAIN to PRESENCE for load balancers and DNS names.
 # Replace etcd.example.com with a DNS name that resolves to all members of your etcd cluster.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
-# Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+# Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-etcd-presence
@@ -15,8 +15,9 @@ write_files:
       PRESENCE=--all --prefix $(hostname -s) --host-ip $(hostname -I | cut -d' ' -f1)
       ETCDCTL_ENDPOINTS=http://etcd.example.com:2379
       END
-      url=https://rollcall.example.com digest=INSTALLER_SHA256
-      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+        { echo "cannot download $installer" >&2; exit 69; }
       echo "$digest  /run/rollcall.sh" | sha256sum -c
       sh /run/rollcall.sh --url $url etcd-presence --package docker --start etcd-presence
       rm "$0"

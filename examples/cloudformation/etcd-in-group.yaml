@@ -1,8 +1,8 @@
 # An Auto Scaling group that runs an etcd cluster, with backups in S3. If all instances are lost, their replacements restore the
-# newest backup. Publish the tools first (./jbang publish), and download that publication's copy of this template:
+# newest backup. Download this template from a release, which fills in the URL and the digest:
 #
-#   curl -fsSO https://rollcall.example.com/cloudformation/etcd-in-group.yaml
-#   aws cloudformation deploy --template-file etcd-in-group.yaml --stack-name etcd --capabilities CAPABILITY_IAM \
+#   curl -fsSLO https://github.com/OWNER/REPO/releases/latest/download/cloudformation-etcd-in-group.yaml
+#   aws cloudformation deploy --template-file cloudformation-etcd-in-group.yaml --stack-name etcd --capabilities CAPABILITY_IAM \
 #     --parameter-overrides ImageId=ami-... SubnetIds=subnet-...,subnet-... SecurityGroupIds=sg-...
 AWSTemplateFormatVersion: '2010-09-09'
 Description: An etcd cluster in an Auto Scaling group, managed by Rollcall's etcd-aws-cluster
@@ -161,7 +161,7 @@ Resources:
                 # group must allow ports 2379 and 2380 between the instances. examples/terraform and examples/cloudformation set all of this up.
                 # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 and later. On Amazon Linux, etcd comes from
                 # the SPAL repository, which that version introduced.
-                # Use the copy that `./jbang publish` writes, which has your URL and the installer's digest.
+                # Use the copy in a release or publication, which has the URL and the installer's digest.
                 write_files:
                   - path: /etc/default/etcd-in-group
                     append: true
@@ -177,8 +177,9 @@ Resources:
                     permissions: '0755'
                     content: |
                       #!/bin/sh -e
-                      url=https://rollcall.example.com digest=INSTALLER_SHA256
-                      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $url/sha256/$digest
+                      url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
+                      curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/rollcall.sh $installer ||
+                        { echo "cannot download $installer" >&2; exit 69; }
                       echo "$digest  /run/rollcall.sh" | sha256sum -c
                       sh /run/rollcall.sh --url $url etcd-aws-cluster --package etcd --start etcd-in-group --start etcd-watch
                       rm "$0"

@@ -1,7 +1,7 @@
 # An Auto Scaling group that runs an etcd cluster, with backups in S3. If all instances are lost, their replacements restore the
-# newest backup. Publish the tools first (./jbang publish), and download that publication's user data:
+# newest backup. Download the user data from a release:
 #
-#   curl -fsSO https://rollcall.example.com/cloud-init/etcd-in-group.yaml
+#   curl -fsSLO https://github.com/OWNER/REPO/releases/latest/download/etcd-in-group.yaml
 #   terraform apply -var image_id=ami-... -var 'subnet_ids=["subnet-...", ...]' -var 'security_group_ids=["sg-..."]'
 #
 # terraform destroy does not delete a bucket that contains backups.
@@ -22,7 +22,7 @@ variable "name" {
 }
 
 variable "image_id" {
-  description = "Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 or later, with cloud-init. Publish a bundle for its processor architecture."
+  description = "Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 or later, with cloud-init. A release has bundles for amd64 and arm64."
   type        = string
 }
 

@@ -1,8 +1,8 @@
 # A group of nginx servers on Spot Instances behind an Application Load Balancer. elb-presence registers each instance,
 # completes the launch hook when it is healthy, and drains it on a Spot notice or a scale-in.
-# Publish the tools first (./jbang publish), and use the user data of that publication:
+# Download the user data from a release:
 #
-#   curl -fsSO https://rollcall.example.com/cloud-init/elb-presence-hooks.yaml
+#   curl -fsSLO https://github.com/OWNER/REPO/releases/latest/download/elb-presence-hooks.yaml
 #   terraform apply -var image_id=ami-... -var vpc_id=vpc-... -var 'subnet_ids=["subnet-...", ...]' \
 #     -var 'security_group_ids=["sg-..."]'
 

@@ -1,6 +1,8 @@
 ---
 # The address of the publication. You must also set rollcall_version, which has no default.
 rollcall_url: https://rollcall.example.com
+# To install from a release, set this to https://github.com/OWNER/REPO/releases/download/vVERSION instead.
+rollcall_bundles_url: "{{ rollcall_url }}/bundles"
 # elb-presence, lbmanager, etcd-presence, etcd-aws-cluster or clustercron.
 rollcall_tool: ""
 rollcall_arch: "{{ {'x86_64': 'amd64', 'aarch64': 'arm64'}[ansible_architecture] }}"

@@ -1,8 +1,8 @@
 ---
 - name: Fetch the bundle, and check its checksum
   ansible.builtin.get_url:
-    url: "{{ rollcall_url }}/bundles/{{ rollcall_tool }}-{{ rollcall_version }}-linux-{{ rollcall_arch }}.tar.gz"
-    checksum: "sha256:{{ rollcall_url }}/bundles/{{ rollcall_tool }}-{{ rollcall_version }}-linux-{{ rollcall_arch }}.tar.gz.sha256"
+    url: "{{ rollcall_bundles_url }}/{{ rollcall_tool }}-{{ rollcall_version }}-linux-{{ rollcall_arch }}.tar.gz"
+    checksum: "sha256:{{ rollcall_bundles_url }}/{{ rollcall_tool }}-{{ rollcall_version }}-linux-{{ rollcall_arch }}.tar.gz.sha256"
     dest: "{{ rollcall_home }}.tar.gz"
     mode: "0644"
 

@@ -11,50 +11,75 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Publishes the shell script that installs bundles. User data has the script's digest, and the script has the digests of the
- * bundles. Both are downloaded from a folder in which a file's name is its digest, so a later publication never replaces a file
- * that existing user data refers to.
+ * A published shell script that installs bundles. User data has the script's digest, and the script has the digests of the
+ * bundles. Both are downloaded under names that a later publication never replaces, so existing user data keeps working.
+ *
+ * @param digest the script's SHA-256 digest
+ * @param pathInUserData the script's path below the URL, as a shell word in which {@code $digest} is the digest
  */
 @NullMarked
-final class InstallerScript {
+record InstallerScript(PublicationUrl url, String version, String digest, String pathInUserData) {
     /** The name of the newest script in a publication. */
     static final String NAME = "install.sh";
 
     /** The folder of the files that are named by their digest. */
     static final String BY_DIGEST = "sha256";
 
-    private InstallerScript() {}
-
-    /**
-     * Writes the script for all bundles of a version that a publication has, whatever their architecture.
-     *
-     * @param url the publication's address, without characters that are special in a shell
-     * @return the script's SHA-256 digest
-     */
-    static String publish(Path folder, String url, String version) throws IOException {
-        Pattern ofVersion = Pattern.compile("[a-z][a-z0-9-]*-" + Pattern.quote(version) + "-linux-\\w+\\.tar\\.gz");
-        StringBuilder bundles = new StringBuilder();
-        for (Path bundle : Folders.list(Folders.make(folder.resolve("bundles"))).stream()
-                .sorted()
-                .toList()) {
-            String name = bundle.getFileName().toString();
-            if (ofVersion.matcher(name).matches()) {
-                bundles.append(store(folder, bundle) + "  " + name + "\n");
-            }
+    /** Writes the script for a web server. A version can be published there again, so each file is named by its digest. */
+    static InstallerScript publish(Path folder, PublicationUrl url, String version) throws IOException {
+        StringBuilder digests = new StringBuilder();
+        for (Path bundle : bundlesIn(Folders.make(folder.resolve("bundles")), version)) {
+            digests.append(store(folder, bundle) + "  " + bundle.getFileName() + "\n");
         }
-        String script =
-                Templates.fill(NAME, Map.of("@VERSION@", version, "@URL@", url, "@BUNDLES@", bundles.toString()));
-        Folders.write(folder.resolve(NAME), script);
-        return store(folder, folder.resolve(NAME));
+        Folders.write(folder.resolve(NAME), text(url, version, "digest", digests));
+        return new InstallerScript(url, version, store(folder, folder.resolve(NAME)), BY_DIGEST + "/$digest");
     }
 
-    /** Copies a file to the name of its digest, unless an intact copy exists, and returns the digest. */
-    private static String store(Path folder, Path source) throws IOException {
+    /** Writes the script for a release. A release has no folders and is published once, so each file is named by its version. */
+    static InstallerScript release(Path folder, PublicationUrl url, String version) throws IOException {
+        StringBuilder digests = new StringBuilder();
+        for (Path bundle : bundlesIn(folder, version)) {
+            digests.append(digest(bundle) + "  " + bundle.getFileName() + "\n");
+        }
+        String script = text(url, version, "version", digests);
+        String ofVersion = "install-" + version + ".sh";
+        Folders.write(folder.resolve(NAME), script);
+        Folders.write(folder.resolve(ofVersion), script);
+        return new InstallerScript(url, version, digest(folder.resolve(NAME)), ofVersion);
+    }
+
+    /** Returns the bundles of a version that a folder has, whatever their architecture. */
+    static List<Path> bundlesIn(Path folder, String version) throws IOException {
+        Pattern ofVersion = Pattern.compile("[a-z][a-z0-9-]*-" + Pattern.quote(version) + "-linux-\\w+\\.tar\\.gz");
+        return Folders.list(folder).stream()
+                .filter(file -> ofVersion.matcher(file.getFileName().toString()).matches())
+                .sorted()
+                .toList();
+    }
+
+    private static String text(PublicationUrl url, String version, String namedBy, CharSequence digests)
+            throws IOException {
+        return Templates.fill(
+                NAME,
+                Map.of(
+                        "@VERSION@",
+                        version,
+                        "@URL@",
+                        url.word(),
+                        "@NAMED_BY@",
+                        namedBy,
+                        "@BUNDLES@",
+                        digests.toString()));
+    }
+
+    /** Returns a file's SHA-256 digest. */
+    static String digest(Path file) throws IOException {
         MessageDigest sha256;
         try {
             sha256 = MessageDigest.getInstance("SHA-256");
@@ -62,10 +87,15 @@ final class InstallerScript {
             throw new IllegalStateException(e);
         }
         // A bundle may be larger than the heap allows.
-        try (InputStream content = new DigestInputStream(Files.newInputStream(source), sha256)) {
+        try (InputStream content = new DigestInputStream(Files.newInputStream(file), sha256)) {
             content.transferTo(OutputStream.nullOutputStream());
         }
-        String digest = HexFormat.of().formatHex(sha256.digest());
+        return HexFormat.of().formatHex(sha256.digest());
+    }
+
+    /** Copies a file to the name of its digest, unless an intact copy exists, and returns the digest. */
+    private static String store(Path folder, Path source) throws IOException {
+        String digest = digest(source);
         Path file = Folders.make(folder.resolve(BY_DIGEST)).resolve(digest);
         if (!Files.exists(file) || Files.mismatch(source, file) != -1) {
             Path next = Files.copy(source, Folders.next(file), StandardCopyOption.REPLACE_EXISTING);

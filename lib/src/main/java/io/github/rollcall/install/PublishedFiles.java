@@ -22,22 +22,19 @@ import org.jspecify.annotations.NullMarked;
 /** Writes the files of one publication into a folder. Each file is replaced atomically. */
 @NullMarked
 final class PublishedFiles {
-    /** In a cloud-init file, this line stands for the text of a script. */
-    private static final Pattern PASTE = Pattern.compile("(?m)^( +)@(scripts/\\w+\\.java)@\\n");
-
-    /** These characters of a URL are percent-encoded, so that the URL can be a word in a shell script. */
-    private static final Pattern SPECIAL_IN_SHELL = Pattern.compile("['$`\\\\;|(){}*!]");
-
+    private static final String OPERATOR_SCRIPTS = "examples/operator";
     private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
     private static final List<String> CHECKSUMMED = List.of(
             "maven",
             "scripts",
+            OPERATOR_SCRIPTS,
             "releases",
             "bundles",
             InstallerScript.NAME,
             InstallerScript.BY_DIGEST,
             "cloud-init",
             "cloudformation",
+            "iam",
             "index.html",
             ToolSource.CATALOG);
     /** Files whose names start with a dot are still being written. */
@@ -47,29 +44,38 @@ final class PublishedFiles {
     private final Path checkout;
     private final Path repository;
     private final Path folder;
-    private final String url;
+    private final PublicationUrl url;
     private final String version;
     private final Catalog catalog;
 
-    PublishedFiles(Path checkout, Path repository, Path folder, String url) throws IOException {
+    PublishedFiles(Path checkout, Path repository, Path folder, PublicationUrl url) throws IOException {
         this.checkout = checkout;
         this.repository = repository;
         this.folder = folder;
         this.url = url;
+        version = versionOf(checkout);
+        catalog = new Catalog(ToolSource.of(checkout.toString()).catalog());
+    }
+
+    /** Returns the version in a checkout's POM. */
+    static String versionOf(Path checkout) throws IOException {
         Matcher first = VERSION.matcher(Files.readString(checkout.resolve("pom.xml")));
         if (!first.find()) {
             throw new IOException(checkout.resolve("pom.xml") + " has no version");
         }
-        version = first.group(1);
-        catalog = new Catalog(ToolSource.of(checkout.toString()).catalog());
+        return first.group(1);
     }
 
     String version() {
         return version;
     }
 
-    /** Makes the bundles for this machine that are missing, or older than their script, the library or the JDK. */
-    void addBundles(Publisher.BundleMaker maker) throws IOException, InterruptedException {
+    /**
+     * Makes the bundles for this machine that are missing, or older than their script, the library or the JDK.
+     *
+     * @param tools the tools that get a bundle, or an empty list for all
+     */
+    void addBundles(Publisher.BundleMaker maker, List<String> tools) throws IOException, InterruptedException {
         Path to = folder.resolve("bundles");
         // A JDK's package keeps the modification times of the machine that built it, so the change time is used.
         FileTime jdk = (FileTime) Files.getAttribute(JavaCommand.OWN_HOME.resolve("bin/java"), "unix:ctime");
@@ -77,7 +83,7 @@ final class PublishedFiles {
                 .resolve(artifact("rollcall", version, ".jar"))
                 .toFile()
                 .lastModified();
-        for (String tool : catalog.names()) {
+        for (String tool : tools.isEmpty() ? catalog.names() : tools) {
             long changed = Math.max(
                     library, checkout.resolve(catalog.script(tool)).toFile().lastModified());
             Path bundle = to.resolve(Bundle.fileName(tool, version));
@@ -93,9 +99,16 @@ final class PublishedFiles {
     /** Adds the library and the scripts of this version, and of each earlier release that the Maven repository has. */
     void addLibrariesAndScripts() throws IOException, InterruptedException {
         addLibrary(version);
+        // The operator scripts join the catalog only now, because they get no bundles.
+        Path operator = checkout.resolve(OPERATOR_SCRIPTS);
+        for (Path script : Files.isDirectory(operator)
+                ? Folders.list(operator).stream().sorted().toList()
+                : List.<Path>of()) {
+            catalog.addOperatorScript(OPERATOR_SCRIPTS + "/" + script.getFileName());
+        }
         for (String name : catalog.names()) {
             String script = catalog.script(name);
-            Folders.write(folder.resolve(script), Files.readString(checkout.resolve(script)));
+            Folders.write(folder.resolve(script), url.addRepositoryTo(Files.readString(checkout.resolve(script))));
         }
         EarlierReleases releases = new EarlierReleases(checkout);
         for (Release release : releases.list()) {
@@ -143,30 +156,18 @@ final class PublishedFiles {
                 Folders.write(to.resolve(name), file.getValue());
             }
             if (name.startsWith("examples/")) {
-                earlier.add(name.substring(name.lastIndexOf('/') + 1, name.lastIndexOf('.')), name);
+                earlier.addOperatorScript(name);
             }
         }
         writeCatalog(earlier, to);
     }
 
-    /** Adds the installer of the bundles, and the recipes with the URL, the installer's digest and any pasted script filled in. */
+    /** Adds the installer of the bundles, and the recipes that use it. */
     void addInstallerAndRecipes() throws IOException {
-        String address = SPECIAL_IN_SHELL.matcher(url).replaceAll(special -> "%%%02X"
-                .formatted((int) special.group().charAt(0)));
-        String digest = InstallerScript.publish(folder, address, version);
-        for (String kind : List.of("cloud-init", "cloudformation")) {
-            Path examples = checkout.resolve("examples").resolve(kind);
-            for (Path example : Files.isDirectory(examples) ? Folders.list(examples) : List.<Path>of()) {
-                String recipe = Files.readString(example)
-                        .replace("VERSION", version)
-                        .replace("INSTALLER_SHA256", digest)
-                        .replace("https://rollcall.example.com", address);
-                Matcher paste = PASTE.matcher(recipe);
-                if (paste.find()) {
-                    String script = Files.readString(checkout.resolve(paste.group(2)));
-                    recipe = recipe.replace(paste.group(), script.replaceAll("(?m)^(?=.)", paste.group(1)));
-                }
-                Folders.write(folder.resolve(kind).resolve(example.getFileName()), recipe);
+        Recipes recipes = new Recipes(checkout, InstallerScript.publish(folder, url, version), url);
+        for (String kind : Recipes.KINDS) {
+            for (Map.Entry<String, String> recipe : recipes.of(kind).entrySet()) {
+                Folders.write(folder.resolve(kind).resolve(recipe.getKey()), recipe.getValue());
             }
         }
     }
@@ -177,6 +178,7 @@ final class PublishedFiles {
         values.put(
                 "{TOOLS}\n",
                 catalog.names().stream()
+                        .filter(name -> !catalog.script(name).startsWith(OPERATOR_SCRIPTS))
                         .map(name -> "<tr><td><code>%s</code></td><td>%s</td></tr>\n"
                                 .formatted(html(name), html(catalog.description(name))))
                         .collect(Collectors.joining()));
@@ -203,12 +205,12 @@ final class PublishedFiles {
 
     private void writeCatalog(Catalog published, Path to) throws IOException {
         published.removeCheckoutOnlyAliases();
-        published.useRepositoryOf(url);
+        published.useRepositoryOf(url.base());
         Folders.write(to.resolve(ToolSource.CATALOG), published.json());
     }
 
     private Map<String, String> addresses() {
-        return Map.of("{VERSION}", version, "{CATALOG}", url + "/" + ToolSource.CATALOG, "{URL}", url);
+        return Map.of("{VERSION}", version, "{CATALOG}", url.base() + "/" + ToolSource.CATALOG, "{URL}", url.base());
     }
 
     private String links(String part) throws IOException {

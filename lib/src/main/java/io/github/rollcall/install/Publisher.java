@@ -6,7 +6,6 @@ import io.github.rollcall.install.internal.EarlierReleases;
 import io.github.rollcall.install.internal.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +26,8 @@ public final class Publisher {
     private final Path repository;
     private final BundleMaker maker;
     private final Preparation preparation;
+    /** The tools that get a bundle. An empty list means all tools. */
+    private final List<String> tools;
 
     /** Makes bundles, as {@link Bundle#make} does. */
     public interface BundleMaker {
@@ -47,19 +48,34 @@ public final class Publisher {
      * @param maker makes the bundles that are published
      */
     public Publisher(Path checkout, Path repository, BundleMaker maker) {
-        this(checkout, repository, maker, () -> {});
+        this(checkout, repository, maker, () -> {}, List.of());
     }
 
-    private Publisher(Path checkout, Path repository, BundleMaker maker, Preparation preparation) {
+    private Publisher(Path checkout, Path repository, BundleMaker maker, Preparation preparation, List<String> tools) {
         this.checkout = checkout;
         this.repository = repository;
         this.maker = maker;
         this.preparation = preparation;
+        this.tools = tools;
     }
 
     /** Returns a publisher that first builds the libraries of earlier releases from the checkout's git history. */
     public Publisher withEarlierReleases() {
-        return new Publisher(checkout, repository, maker, () -> new EarlierReleases(checkout).install(repository));
+        return new Publisher(
+                checkout, repository, maker, () -> new EarlierReleases(checkout).install(repository), tools);
+    }
+
+    /**
+     * Returns a publisher that makes bundles only of some tools. The catalog still has all tools.
+     *
+     * @param names the tools, or an empty list for all
+     * @throws RollcallException with {@link ExitCode#USAGE} if a name is not a tool
+     */
+    public Publisher withBundlesOf(List<String> names) {
+        if (!names.isEmpty()) {
+            ToolSource.of(checkout.toString()).requireTools(names);
+        }
+        return new Publisher(checkout, repository, maker, preparation, List.copyOf(names));
     }
 
     /**
@@ -70,7 +86,7 @@ public final class Publisher {
      * @throws RollcallException if the URL is malformed, or the folder has another index page or is not writable
      */
     public void publish(Path to, String url) throws InterruptedException {
-        String base = baseUrl(url);
+        PublicationUrl base = PublicationUrl.of("--url", url);
         Path folder = to.toAbsolutePath().normalize();
         try {
             Path page = folder.resolve("index.html");
@@ -81,15 +97,37 @@ public final class Publisher {
             }
             PublishedFiles publication = new PublishedFiles(checkout, repository, folder, base);
             // The slow steps come first, so that a failure does not leave new scripts beside an old library.
-            publication.addBundles(maker);
+            publication.addBundles(maker, tools);
             preparation.run();
             publication.addLibrariesAndScripts();
             publication.addInstallerAndRecipes();
             publication.addIndexPage();
             publication.finish();
-            LOG.info("published", "version", publication.version(), "folder", folder, "url", base);
+            LOG.info("published", "version", publication.version(), "folder", folder, "url", base.base());
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot publish to " + folder, e);
+        }
+    }
+
+    /**
+     * Adds the installer, the user data, the CloudFormation template and the IAM policies to a folder of bundles. The result has no
+     * subfolders, so that its files can be attached to a release.
+     *
+     * @param bundles the folder with the bundles of the checkout's version, for any architectures
+     * @param url the address at which clients reach the release's files
+     * @param catalogUrl the address that {@link #publishToBranch} returns, for the user data that uses JBang
+     * @throws RollcallException if a URL is malformed, or the folder has no bundle or is not writable
+     */
+    public void completeRelease(Path bundles, String url, String catalogUrl) {
+        PublicationUrl base = PublicationUrl.of("--url", url);
+        PublicationUrl catalog = PublicationUrl.of("--catalog-url", catalogUrl);
+        Path folder = bundles.toAbsolutePath().normalize();
+        try {
+            String version = PublishedFiles.versionOf(checkout);
+            ReleaseFiles.complete(checkout, version, folder, base, catalog);
+            LOG.info("wrote the release's files", "version", version, "folder", folder, "url", base.base());
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot write the release's files to " + folder, e);
         }
     }
 
@@ -106,7 +144,8 @@ public final class Publisher {
     public String publishToBranch(String remote, String branch, @Nullable String url) throws InterruptedException {
         GitRemote.requireRef("--branch", branch);
         GitRemote target = GitRemote.named(checkout, remote).orElseGet(() -> GitRemote.of("--git", remote));
-        String base = baseUrl(
+        PublicationUrl base = PublicationUrl.of(
+                "--url",
                 url != null
                         ? url
                         : target.filesOf(branch)
@@ -130,8 +169,8 @@ public final class Publisher {
                     "branch",
                     branch,
                     "catalog",
-                    base + "/" + ToolSource.CATALOG);
-            return base;
+                    base.base() + "/" + ToolSource.CATALOG);
+            return base.base();
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.UNAVAILABLE, "cannot publish to " + target, e);
         }
@@ -147,27 +186,12 @@ public final class Publisher {
     public void updateCheckoutCatalog(String url) {
         Path file = checkout.resolve(ToolSource.CATALOG);
         Catalog catalog = new Catalog(ToolSource.of(checkout.toString()).catalog());
-        catalog.useRepositoryOf(baseUrl(url));
+        catalog.useRepositoryOf(PublicationUrl.of("--url", url).base());
         try {
             Folders.write(file, catalog.json());
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot write " + file, e);
         }
         LOG.info("updated the checkout's catalog; commit it to the default branch", "file", file);
-    }
-
-    private static String baseUrl(String url) {
-        int end = url.length();
-        while (end > 0 && url.charAt(end - 1) == '/') {
-            end--;
-        }
-        String base = url.substring(0, end);
-        if (!base.matches("https?://[\\w.:\\[\\]-]+(/[^?#<>&\"\\s]*)?")) {
-            throw new RollcallException(
-                    ExitCode.USAGE,
-                    "--url is " + Printable.quote(GitRemote.withoutCredentials(url))
-                            + ": expected a URL such as https://rollcall.example.com/tools, without credentials or a query");
-        }
-        return base;
     }
 }

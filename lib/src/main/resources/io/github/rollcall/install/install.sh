@@ -9,6 +9,8 @@ url='@URL@'
 # The installer refuses a bundle that does not have this digest.
 bundles='
 @BUNDLES@'
+# On a web server a bundle is named by its digest, and in a release by its version.
+named_by='@NAMED_BY@'
 patience=${ROLLCALL_RETRY_SECONDS:-300}
 
 usage() {
@@ -24,7 +26,8 @@ A failed download is retried for ROLLCALL_RETRY_SECONDS (default: 300).
 END
 }
 
-say() { printf 'rollcall-install: %s\n' "$1" >&2; }
+# The URL of a mirror can have a password, which is not logged.
+say() { printf 'rollcall-install: %s\n' "$1" | sed 's|://[^/ ]*@|://|' >&2; }
 fail() { say "error: $2"; exit "$1"; }
 has() { command -v "$1" >/dev/null; }
 
@@ -39,11 +42,13 @@ retry() {
   done
 }
 
-digest_of() { printf '%s\n' "$bundles" | sed -n "s/  $1-$version-linux-$architecture.tar.gz\$//p"; }
+bundle_of() { echo "$1-$version-linux-$architecture.tar.gz"; }
+digest_of() { printf '%s\n' "$bundles" | sed -n "s/  $(bundle_of "$1")\$//p"; }
 
+# The arguments are the URL, the digest and the file.
 download() {
-  curl -fsSL --connect-timeout 20 --speed-time 30 -o "$2" "$url/sha256/$1" || return 1
-  [ "$(sha256sum <"$2")" = "$1  -" ] || { say "refusing $url/sha256/$1: it does not have the expected digest"; return 1; }
+  curl -fsSL --connect-timeout 20 --speed-time 30 -o "$3" "$1" || return 1
+  [ "$(sha256sum <"$3")" = "$2  -" ] || { say "refusing $1: it does not have the expected digest"; return 1; }
 }
 
 # Replaces a file atomically.
@@ -61,7 +66,8 @@ install_tool() {
     mkdir -p "$staging"
     # A failed installation must not leave the disk full.
     trap 'rm -rf "$staging"' EXIT
-    retry "download the bundle of $1" download "$digest" "$staging/bundle"
+    if [ "$named_by" = digest ]; then from=$url/sha256/$digest; else from=$url/$(bundle_of "$1"); fi
+    retry "download the bundle of $1 from $from" download "$from" "$digest" "$staging/bundle"
     tar -xzf "$staging/bundle" -C "$staging" || fail 69 "cannot unpack $1 in /opt; see the messages above"
     "$staging/$1-$version/bin/$1" --version >/dev/null || fail 70 "$1 does not start on this system, so it was not installed"
     # After a power failure, the digest must not be on the disk without the files.

@@ -47,7 +47,8 @@ class InstallerScriptTest {
     }
 
     private String publish() throws IOException {
-        return InstallerScript.publish(folder, "http://127.0.0.1:1", "1.0");
+        return InstallerScript.publish(folder, new PublicationUrl("http://127.0.0.1:1"), "1.0")
+                .digest();
     }
 
     private void record(String command, String then) throws IOException {

@@ -145,6 +145,30 @@ class PublisherTest {
                 .doesNotContain("elb-presence", "install", "shell", "after the library");
     }
 
+    @Test
+    void onlyTheNamedToolsGetABundle() throws Exception {
+        Publisher publisher = new Publisher(ToolRunner.root(), repository, this::makeBundle);
+
+        publisher.withBundlesOf(List.of("lbmanager")).publish(site, URL);
+
+        assertThat(bundlesMade).containsExactly("lbmanager");
+        assertThat(contents()).containsKey("scripts/ClusterCron.java");
+        assertThatThrownBy(() -> publisher.withBundlesOf(List.of("shell")))
+                .hasMessageStartingWith("unknown tool 'shell'");
+    }
+
+    @Test
+    void everyScriptNamesTheRepositorySoThatACopyRuns() throws IOException {
+        Map<String, String> files = publish();
+
+        assertThat(files.keySet().stream().filter(file -> file.matches("(scripts|examples)/.*")))
+                .contains("scripts/ElbPresence.java", "examples/operator/who-is-master.jsh")
+                .allSatisfy(file ->
+                        assertThat(files.get(file)).containsOnlyOnce("\n//REPOS rollcall=" + URL + "/maven,central\n"));
+        assertThat(files.get("jbang-catalog.json")).contains("\"drain-node\"");
+        assertThat(bundlesMade).doesNotContain("drain-node");
+    }
+
     /** This one, as old as can be, with a library that is as old. */
     private Path oldCheckout() throws IOException {
         Path checkout = folder.resolve("checkout");

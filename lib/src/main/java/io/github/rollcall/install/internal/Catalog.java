@@ -4,6 +4,8 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** A JBang catalog that is being prepared for publication. */
@@ -13,6 +15,7 @@ public final class Catalog {
     public static final String FILE = "jbang-catalog.json";
 
     private static final List<String> CHECKOUT_ONLY = List.of("demo", "publish");
+    private static final Pattern SCRIPT_FILE = Pattern.compile(".*/([\\w-]+)\\.(?:java|jsh)");
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
@@ -39,10 +42,14 @@ public final class Catalog {
         return aliases.getAsJsonObject(name).get("description").getAsString();
     }
 
-    public void add(String name, String script) {
-        JsonObject alias = new JsonObject();
-        alias.addProperty("script-ref", script);
-        aliases.add(name, alias);
+    /** Adds an alias with the name of the script's file, unless the catalog has that alias or the file is not a script. */
+    public void addOperatorScript(String script) {
+        Matcher file = SCRIPT_FILE.matcher(script);
+        if (file.matches() && !aliases.has(file.group(1))) {
+            JsonObject alias = new JsonObject();
+            alias.addProperty("script-ref", script);
+            aliases.add(file.group(1), alias);
+        }
     }
 
     public void removeCheckoutOnlyAliases() {

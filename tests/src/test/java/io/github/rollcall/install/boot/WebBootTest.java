@@ -39,7 +39,7 @@ class WebBootTest extends BootScene {
                 closedAfterwards(new TrafficBalancer(aws)).deregistrationDelay(Duration.ofSeconds(3));
         Guest guest = guest(moto.instance().instanceId());
 
-        guest.bootWith(userData("elb-presence.yaml").replace("ELB_NAME=web", "TARGET_GROUP=" + target(guest)));
+        guest.bootWith(userData("elb-presence.yaml").replace("TARGET_GROUP=web", "TARGET_GROUP=" + target(guest)));
 
         guest.awaitActive(WebScene.UNIT);
         assertThat(balancer.registered()).hasSize(1);

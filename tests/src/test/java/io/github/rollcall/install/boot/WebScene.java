@@ -23,7 +23,7 @@ abstract class WebScene extends BootScene {
 
     @Override
     String userData(String name) throws IOException {
-        return super.userData(name).replace("ELB_NAME=web", "ELB_NAME=" + balancer);
+        return super.userData(name).replace("TARGET_GROUP=web", "ELB_NAME=" + balancer);
     }
 
     void awaitInService() {
