@@ -1,5 +1,5 @@
-# Builds the bundles, Debian packages and images for a tag, attests them, creates a GitHub release, and publishes the JBang
-# catalog to the branch "catalog". See docs/releasing.md.
+# Tests a tag, builds its bundles, Debian packages and images, attests them, and publishes a GitHub release and the JBang catalog.
+# The steps are in .github/release, so that they can be tested without GitHub. See docs/releasing.md.
 name: Release
 
 on:
@@ -12,6 +12,9 @@ permissions:
 concurrency: release
 
 jobs:
+  tests:
+    uses: ./.github/workflows/test.yml
+
   bundles:
     strategy:
       matrix:
@@ -29,19 +32,10 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - name: Check that the tag matches the version
-        run: |
-          version=$(sed -n 's:^ *<version>\(.*\)</version>:\1:p' pom.xml | head -n 1)
-          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
-            echo "::error::The tag is $GITHUB_REF_NAME, but pom.xml has the version $version."
-            exit 1
-          fi
       - name: Build the bundles and packages
         env:
           MAINTAINER: ${{ vars.PACKAGE_MAINTAINER }}
-        run: |
-          ./jbang install --bundle dist --deb ${MAINTAINER:+"--maintainer=$MAINTAINER"} \
-            clustercron elb-presence etcd-aws-cluster etcd-presence lbmanager
+        run: .github/release bundles
       - uses: actions/upload-artifact@v4
         with:
           name: bundles-${{ matrix.architecture }}
@@ -50,7 +44,7 @@ jobs:
 
   # The Dockerfile runs programs of the bundle's architecture, so each architecture is built on its own runner.
   images:
-    needs: bundles
+    needs: [tests, bundles]
     strategy:
       matrix:
         include:
@@ -85,7 +79,7 @@ jobs:
           done
 
   manifests:
-    needs: images
+    needs: [tests, images]
     strategy:
       matrix:
         tool: [clustercron, elb-presence, etcd-aws-cluster, etcd-presence, lbmanager]
@@ -115,7 +109,7 @@ jobs:
           push-to-registry: true
 
   publish:
-    needs: bundles
+    needs: [tests, bundles]
     runs-on: ubuntu-24.04
     permissions:
       attestations: write
@@ -136,32 +130,13 @@ jobs:
           pattern: bundles-*
           merge-multiple: true
           path: dist
+      - name: Add the installer, the user data and the policies
+        run: .github/release files
       - name: Attest the release files
         uses: actions/attest-build-provenance@v3
         with:
           subject-path: dist/*
-      - name: Publish the catalog
+      - name: Publish the catalog and the release
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          gh auth setup-git
-          git config user.name "$GITHUB_ACTOR"
-          git config user.email "$GITHUB_ACTOR_ID+$GITHUB_ACTOR@users.noreply.github.com"
-          ./jbang publish --git origin
-      # An immutable release accepts no files after it is published, so it stays a draft until it has all of them.
-      - name: Attach the bundles and publish the release
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: |
-          if ! draft=$(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft); then
-            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md for the changes."
-          elif [ "$draft" = false ]; then
-            # A repeated run finds all files. Otherwise the upload fails if the release is immutable.
-            attached=$(gh release view "$GITHUB_REF_NAME" --json assets --jq '.assets[].name')
-            for file in dist/*; do
-              grep -qxF "${file#dist/}" <<<"$attached" || gh release upload "$GITHUB_REF_NAME" "$file"
-            done
-            exit 0
-          fi
-          gh release upload "$GITHUB_REF_NAME" --clobber dist/*
-          gh release edit "$GITHUB_REF_NAME" --draft=false
+        run: .github/release publish

@@ -70,7 +70,7 @@ class CommandLinesTest {
         Pattern command = Pattern.compile("(?:^|[ /])((?<!apt-get |dnf )install|" + String.join("|", TOOLS) + ") (.*)");
         List<String> unknown = new ArrayList<>();
         for (String line : String.join("", page.blocks()).lines().toList()) {
-            if (line.matches("docker build.*|sh /run/install\\.sh .*")
+            if (line.matches("docker build.*|[ -]*sh /run/install\\.sh .*")
                     || page.name().matches("figures.md|library.md")) {
                 continue;
             }

@@ -36,40 +36,55 @@ class ReleaseFilesTest {
         assertThat(run.exit()).as("%s", run).isZero();
     }
 
-    /** The stand-in for {@code gh} keeps the release's state in a file, and refuses files for a published release. */
-    @ParameterizedTest
-    @CsvSource({"'', new", "draft, new", "published, ''"})
-    void theReleaseIsPublishedAfterItsFilesAreAttached(String state, String uploaded, @TempDir Path folder)
-            throws IOException {
-        Files.writeString(folder.resolve("state"), state);
-        Files.writeString(folder.resolve("files"), "");
-        Files.createFile(Files.createDirectory(folder.resolve("dist")).resolve("bundle"));
-        Programs.write(
-                folder.resolve("gh"),
-                """
-                #!/bin/sh
-                state=$(cat state)
-                case "$2 $state $*" in
-                  'view published '*assets*) echo bundle ;;
-                  'view draft '*) echo true ;;
-                  'view published '*) echo false ;;
-                  'create  '*--draft*) printf draft >state ;;
-                  'create  '* | 'edit draft '*--draft=false*) printf published >state ;;
-                  'upload draft '*) printf new >files ;;
-                  *) exit 1 ;;
-                esac
-                """);
+    @Test
+    void everyJobThatMayPublishWaitsForTheTests() throws IOException {
         String workflow = Files.readString(ROOT.resolve(".github/workflows/release.yml"));
-        String lastStep = workflow.substring(workflow.lastIndexOf("run: |") + "run: |".length());
 
-        Run run = ToolRunner.command("bash", "-e", "-c", lastStep)
-                .env("PATH", folder + ":/usr/bin:/bin")
-                .env("GITHUB_REF_NAME", "v1.0.0")
-                .start(folder, "");
+        assertThat(workflow).contains("\n  tests:\n    uses: ./.github/workflows/test.yml\n");
+        assertThat(workflow.split("\n(?=  \\w+:\n)", -1))
+                .filteredOn(job -> job.contains(": write"))
+                .isNotEmpty()
+                .allSatisfy(job -> assertThat(job).contains("needs: [tests, ").doesNotContain("\n    if:"));
+    }
+
+    /** The column "state" has the files of the release before the run. Somebody may have created the release on the web page. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', touch immutable, new",
+        "'.draft bundle SHA256SUMS', touch immutable, new",
+        "bundle, true, new",
+        "'bundle SHA256SUMS', true, old"
+    })
+    void aReleaseIsPublishedWithAllFilesAndNeverChangedAfterwards(
+            String state, String setting, String expected, @TempDir Path folder) throws IOException {
+        String path = GitHubStandIn.installGh(folder);
+        Path release = folder.resolve("releases").resolve(Maintainer.TAG);
+        GitScene.sh(
+                folder.resolve("releases"),
+                "%s; for file in %s; do mkdir -p %3$s; echo old > %3$s/$file; done".formatted(setting, state, release));
+        GitScene.sh(
+                folder,
+                "git init -q; cp '%s/pom.xml' .; mkdir dist; echo new | tee dist/bundle dist/SHA256SUMS"
+                        .formatted(ROOT));
+        Programs.write(folder.resolve("jbang"), "#!/bin/sh\n");
+
+        Run run = Maintainer.step(ROOT, "publish", path).start(folder, "");
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(folder.resolve("state")).hasContent("published");
-        assertThat(folder.resolve("files")).hasContent(uploaded);
+        assertThat(Folders.list(release)).hasSize(2).allSatisfy(file -> assertThat(file)
+                .hasContent(expected));
+    }
+
+    @Test
+    void aTagOfAnotherVersionIsRefused(@TempDir Path folder) throws IOException {
+        Files.copy(ROOT.resolve("pom.xml"), folder.resolve("pom.xml"));
+
+        Run run = Maintainer.step(ROOT, "bundles", "/usr/bin:/bin")
+                .env("GITHUB_REF_NAME", "v0.0.1")
+                .start(folder, "");
+
+        assertThat(run.exit()).isEqualTo(1);
+        assertThat(run.out()).contains("The tag is v0.0.1, but pom.xml has the version " + ToolRunner.version());
     }
 
     @Test

@@ -112,6 +112,10 @@ class PublishTest extends ElbPresenceScene {
                         .isEqualTo(jars("ClusterCron"));
             }
 
+            assertIsZero(jbang.args("catalog", "add", "--global", "--name", "catalog", CATALOG)
+                    .run());
+            assertIsZero(jbang.args("clustercron@catalog", "--version").run());
+
             assertIsZero(jbang.args("app", "install", "clustercron@" + CATALOG).run());
             assertIsZero(bare.args(home.resolve(".jbang/bin/clustercron").toString(), "elb", web)
                     .on(metadata)

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Servers;
-import io.github.rollcall.harness.ToolRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,10 +31,9 @@ class ComposeGuideTest extends GuideScene {
         open("compose.md", "api", guest -> guest
                 // Docker's default storage driver does not work on an overlay, and a firewall needs kernel modules.
                 .write("/etc/docker/daemon.json", "{\"storage-driver\": \"vfs\", \"iptables\": false}")
-                .write("/deploy.sh", Files.readString(ToolRunner.root().resolve("examples/compose/deploy.sh")))
                 .bind(Servers.unpacked("busybox-static"), "/busybox")
                 .bind(COMPOSE, "/compose"));
-        publishInPlaceOfTheReader("lbmanager", "etcd-presence");
+        release("lbmanager", "etcd-presence");
         Guest host = fleet.resize(1).instances().get(0).guest();
         host.sh(INSTALL_DOCKER);
 

@@ -19,7 +19,7 @@ class EtcdClusterGuideTest extends GuideScene {
     @Test
     void aClusterWithTlsIsRestoredAfterATotalLoss() throws Exception {
         open("etcd-cluster.md", "etcd", guest -> guest.program("/usr/local/bin/aws", S3_DOWNLOAD));
-        publishInPlaceOfTheReader("etcd-aws-cluster");
+        release("etcd-aws-cluster");
 
         grantThePolicy();
         guide.run(workstation, "/CN=etcd-ca");

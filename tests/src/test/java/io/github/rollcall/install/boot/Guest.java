@@ -7,6 +7,7 @@ import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.install.GitHubStandIn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -113,7 +114,10 @@ final class Guest implements Guide.Machine, AutoCloseable {
         environment.addAll(List.of("AWS_ENDPOINT_URL=" + aws, "AWS_EC2_METADATA_SERVICE_ENDPOINT=" + metadata));
         write("/etc/resolv.conf", "");
         write("/etc/hostname", "guest\n");
-        write("/etc/hosts", "127.0.0.1 localhost\n" + address + " guest\n" + Vpc.SERVICES + " etcd.example.com\n");
+        write(
+                "/etc/hosts",
+                "127.0.0.1 localhost\n" + address + " guest\n" + Vpc.SERVICES + " etcd.example.com "
+                        + String.join(" ", GitHubStandIn.HOSTS) + "\n");
         write("/etc/apt/sources.list", "deb [trusted=yes] " + mirror + "/ ./\n");
         write("/etc/dpkg/dpkg.cfg.d/test", "force-unsafe-io\n");
         write("/etc/systemd/system/link.service", NETWORK.formatted(address));

@@ -1,26 +1,24 @@
 package io.github.rollcall.install.boot;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.GitHubStandIn;
+import io.github.rollcall.install.Maintainer;
 import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -28,11 +26,11 @@ import software.amazon.awssdk.services.s3.S3Client;
 @Tag(Tier.LONG)
 abstract class GuideScene extends BootScene {
     static final String BUCKET = "operations";
-    static final String SITE = "https://tools.example.org/rollcall";
 
     Guide guide;
     Fleet fleet;
     Workstation workstation;
+    GitHubStandIn github;
     /** The address at which guests download from the bucket. */
     String bucketUrl;
 
@@ -49,31 +47,32 @@ abstract class GuideScene extends BootScene {
                 cli.matches("(?s)aws-cli/(1\\.(29|[3-9]\\d)|2\\.(1[3-9]|[2-9]\\d))\\..*"),
                 "the guides need the AWS CLI 1.29, 2.13 or later on the PATH");
         moto.client(S3Client.builder()).createBucket(r -> r.bucket(BUCKET));
-        fleet = closedAfterwards(new Fleet(this, name, image));
-        workstation = Workstation.create(folder.resolve("workstation"), fleet.administrator(), moto.url());
+        github = closedAfterwards(new GitHubStandIn(folder.resolve("github")));
+        vpc.expose(github.url(), 443);
+        fleet = closedAfterwards(new Fleet(
+                this,
+                name,
+                guest -> image.applyTo(guest.write("/etc/github.pem", Files.readString(github.certificate()))
+                        .env("CURL_CA_BUNDLE", "/etc/github.pem"))));
+        workstation = Workstation.create(folder.resolve("workstation"), fleet.administrator(), moto.url(), github);
         bucketUrl = vpc.expose(moto.url()) + "/" + BUCKET;
-        guide = new Guide(page)
+        guide = guide(page);
+    }
+
+    /** Returns a page with the placeholders that all guides share. The path is relative to {@code docs/guides}. */
+    Guide guide(String page) throws IOException {
+        return new Guide(page)
                 .with("https://BUCKET.s3.us-east-1.amazonaws.com", bucketUrl)
-                .with(SITE, url.toString())
+                .with("OWNER/REPO", GitHubStandIn.REPOSITORY)
                 .with("BUCKET", BUCKET);
     }
 
-    /** Stands in for a guide's block that publishes. {@link FleetGuideTest} runs that command. */
-    void publishInPlaceOfTheReader(String... tools) throws IOException, InterruptedException {
-        assertThat(guide.block("./jbang publish").text()).isEqualTo("./jbang publish --to site --url " + url + "\n");
-        publish(tools);
-    }
-
-    /** Saves minutes when the reader publishes: elb-presence gets the bundle that all tests share, and the other tools an empty file. */
-    void provideBundles() throws IOException {
-        Path bundles = Files.createDirectories(workstation.folder().resolve("site/bundles"));
-        Path real = Packed.bundle("elb-presence", ".tar.gz");
-        for (String tool : List.of("elb-presence", "clustercron", "etcd-aws-cluster", "etcd-presence", "lbmanager")) {
-            Path bundle = bundles.resolve(real.getFileName().toString().replace("elb-presence", tool));
-            Files.setLastModifiedTime(
-                    tool.equals("elb-presence") ? Files.copy(real, bundle) : Files.createFile(bundle),
-                    FileTime.from(Instant.now().plus(Duration.ofDays(1))));
-        }
+    /** Runs the release workflow with the real bundles of these tools, which all tests share. */
+    Maintainer release(String... tools) throws IOException {
+        Maintainer maintainer = new Maintainer(github, folder.resolve("checkout"));
+        maintainer.release(
+                Stream.of(tools).map(tool -> Packed.bundle(tool, ".tar.gz")).toList());
+        return maintainer;
     }
 
     /** Saves the guide's policy, and runs the block that adds it to the role. */

@@ -7,14 +7,18 @@ import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.tomakehurst.wiremock.WireMockServer;
+import io.github.rollcall.install.Maintainer;
+import java.io.IOException;
 import java.net.URI;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Follows the guide for a nightly job on a group of two instances. */
+/** Follows the guide for a nightly job from a release. The second instance boots after the default branch has moved on. */
 class NightlyJobGuideTest extends GuideScene {
     @Test
     void aFailureIsReportedWithItsTextAndTheJobRunsOnce() throws Exception {
@@ -25,7 +29,7 @@ class NightlyJobGuideTest extends GuideScene {
         alerts.stubFor(post(anyUrl()).willReturn(ok()));
         open("nightly-job.md", "web", guest -> {});
         guide.with("CHECK_URL", vpc.expose(URI.create(alerts.baseUrl())) + "/report");
-        publishInPlaceOfTheReader("clustercron");
+        Maintainer maintainer = release("clustercron");
         Guest existing = fleet.resize(1).instances().get(0).guest();
 
         grantThePolicy();
@@ -33,8 +37,13 @@ class NightlyJobGuideTest extends GuideScene {
         guide.run(existing, "$ sh setup.sh");
         guide.save(workstation, "#!/bin/sh", "setup.sh");
         guide.run(workstation, "create-launch-template-version");
+        mergeWithExistingUserData();
+        maintainer.startTheNextVersion();
         List<Guest> guests =
                 fleet.resize(2).instances().stream().map(Fleet.Instance::guest).toList();
+        Guest launched = guests.get(guests.get(0).equals(existing) ? 1 : 0);
+        assertThat(launched.cloudInitStatus()).as(launched::logs).isEqualTo("done");
+        assertThat(launched.sh("cat /run/before-rollcall")).isEqualTo("caf\u00e9\n");
         for (Guest guest : guests) {
             guest.awaitActive("clustercron@report.timer");
             assertThat(guest.sh("systemctl show --value -p TimersCalendar clustercron@report.timer")
@@ -56,5 +65,19 @@ class NightlyJobGuideTest extends GuideScene {
         assertThat(guide.run(other, "systemctl start clustercron@report")).containsOnlyOnce(" ok");
         alerts.verify(postRequestedFor(urlPathEqualTo("/report/0")).withRequestBody(containing("report sent")));
         guide.assertFollowed();
+    }
+
+    /** Gives the launch template other user data, and then follows the example that the guide links to. */
+    private void mergeWithExistingUserData() throws IOException {
+        String existing =
+                """
+                #cloud-config
+                runcmd:
+                  - test -e /usr/local/bin/report || echo caf\u00e9 > /run/before-rollcall
+                """;
+        moto.ec2.createLaunchTemplateVersion(r -> r.launchTemplateName("web")
+                .launchTemplateData(
+                        data -> data.userData(Base64.getEncoder().encodeToString(existing.getBytes(UTF_8)))));
+        guide("../install.md").run(workstation, "multipart/mixed");
     }
 }

@@ -7,9 +7,12 @@ import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.install.GitHubStandIn;
 import io.github.rollcall.install.Publisher;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,15 +28,8 @@ class UpgradeBootTest extends GuideScene {
         String daemon = mainPid(guest);
         String units = guest.sh("cat /etc/systemd/system/elb-presence@.service");
         assertRuns(guest, LAST.toString());
-        provideBundles();
+        guide.with("OLD_VERSION", LAST.toString());
 
-        List<String> digests = guide.run(workstation, "./jbang publish")
-                .lines()
-                .filter(line -> line.endsWith("  site/install.sh"))
-                .map(line -> line.substring(0, 64))
-                .toList();
-        assertThat(digests).hasSize(2).doesNotHaveDuplicates();
-        guide.with("OLD_DIGEST", digests.get(0)).with("NEW_DIGEST", digests.get(1));
         guide.run(guest, "sh /run/new.sh");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
@@ -52,22 +48,43 @@ class UpgradeBootTest extends GuideScene {
         guide.assertFollowed();
     }
 
-    /** Follows the guide from a checkout to a fleet, with a publication of the last release. */
+    /** Boots the last release's own user data from a publication, as a launch template that was never changed does. */
     private Fleet.Instance installTheLastRelease() throws Exception {
-        Path published = workstation.folder().resolve("site");
         Path checkout = LAST.export(folder.resolve("release"));
-        addBundle(checkout, published.resolve("bundles"));
-        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(published, bucketUrl + "/rollcall");
+        addBundle(checkout, site.resolve("bundles"));
+        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
+        String userData = userData("elb-presence.yaml").replace("ELB_NAME=web", "TARGET_GROUP=web");
+        Files.writeString(workstation.folder().resolve("user-data.yaml"), userData);
+        // This version is published to the same folder before the instance boots.
+        publish("elb-presence");
+        provideTheLastReleaseOnGitHub(checkout);
+        release("elb-presence");
 
-        Guide before = new Guide("fleet.md").with("BUCKET", BUCKET);
-        // The first of the two blocks with this command also publishes.
-        before.block("./jbang publish");
-        before.run(workstation, "aws s3 sync");
-        before.save(workstation, "aws:SourceVpc", "bucket.json");
-        before.run(workstation, "put-bucket-policy");
+        Guide before = guide("fleet.md");
         before.run(workstation, "put-role-policy");
-        before.run(workstation, "create-launch-template-version");
-        return fleet.instances().get(0);
+        String launch = before.block("download/elb-presence.yaml").commands().replaceFirst("curl .*\n", "");
+        assertThat(workstation.run(launch).exit()).isZero();
+        Fleet.Instance instance = fleet.instances().get(0);
+        Files.copy(
+                github.release("v" + LAST).resolve("elb-presence.yaml"),
+                workstation.folder().resolve("user-data.yaml"),
+                StandardCopyOption.REPLACE_EXISTING);
+        return instance;
+    }
+
+    /** Releases before 0.6.0 have no installer and no user data, so this version's recipes are filled in for the old bundle. */
+    private void provideTheLastReleaseOnGitHub(Path checkout) throws IOException {
+        Path files = Files.createDirectory(github.release("v" + LAST));
+        Run copy = ToolRunner.command("sh", "-ec", "cp -r \"$0/examples/cloud-init\" examples; cp \"$1\"/*-$2-* \"$3\"")
+                .args(
+                        ToolRunner.root().toString(),
+                        site.resolve("bundles").toString(),
+                        LAST.toString(),
+                        files.toString())
+                .start(checkout, "");
+        assertThat(copy.exit()).as("%s", copy).isZero();
+        String address = "https://github.com/" + GitHubStandIn.REPOSITORY + "/releases/download/v" + LAST;
+        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).completeRelease(files, address, address);
     }
 
     /** The release's own ./jbang would build its library again, so this one is used in its place. */

@@ -12,7 +12,7 @@ class WebGroupGuideTest extends GuideScene {
     @Test
     void aScaleInAndASpotInterruptionLoseNoRequest() throws Exception {
         open("web-group.md", "web", guest -> {});
-        publishInPlaceOfTheReader("elb-presence");
+        release("elb-presence");
         List<Instance> instances = fleet.resize(2).instances();
         Instance scaledIn = instances.get(0);
         Instance interrupted = instances.get(1);

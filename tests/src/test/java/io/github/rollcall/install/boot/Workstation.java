@@ -3,23 +3,24 @@ package io.github.rollcall.install.boot;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.install.GitHubStandIn;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
-/** The reader's computer: a folder that stands for the checkout, and this machine's AWS CLI with the stand-ins as its endpoints. */
-record Workstation(Path folder, URI aws, URI s3) implements Guide.Machine {
-    static Workstation create(Path folder, URI aws, URI s3) throws IOException {
+/** The reader's computer: a folder with {@code ./jbang}, and this machine's AWS CLI and curl, which reach only the stand-ins. */
+record Workstation(Path folder, URI aws, URI s3, GitHubStandIn github) implements Guide.Machine {
+    static Workstation create(Path folder, URI aws, URI s3, GitHubStandIn github) throws IOException {
         Files.createDirectories(folder);
-        Files.createSymbolicLink(folder.resolve("examples"), ToolRunner.root().resolve("examples"));
         Programs.write(folder.resolve("jbang"), "#!/bin/sh\nexec '%s/jbang' \"$@\"\n".formatted(ToolRunner.root()));
-        return new Workstation(folder, aws, s3);
+        return new Workstation(folder, aws, s3, github);
     }
 
     Map<String, String> environment() {
-        return Map.of(
+        Map<String, String> variables = new HashMap<>(Map.of(
                 "AWS_ENDPOINT_URL", aws.toString(),
                 "AWS_ENDPOINT_URL_S3", s3.toString(),
                 "AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST",
@@ -28,8 +29,9 @@ record Workstation(Path folder, URI aws, URI s3) implements Guide.Machine {
                 "AWS_CONFIG_FILE", "/dev/null",
                 "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
                 "AWS_EC2_METADATA_DISABLED", "true",
-                "AWS_PAGER", "",
-                "no_proxy", "*");
+                "AWS_PAGER", ""));
+        variables.putAll(github.curlEnvironment());
+        return variables;
     }
 
     @Override

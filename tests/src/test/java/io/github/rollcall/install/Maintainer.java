@@ -1,0 +1,87 @@
+package io.github.rollcall.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Has a copy of the working tree on a {@link GitHubStandIn}, and releases it with the steps of the release workflow. */
+public final class Maintainer {
+    /** The tag of the working tree's version. */
+    public static final String TAG = "v" + ToolRunner.version();
+
+    private final GitHubStandIn github;
+    private final Path checkout;
+
+    /** Commits the sources in a new folder, and pushes them with their tag. */
+    public Maintainer(GitHubStandIn github, Path checkout) throws IOException {
+        this.github = github;
+        this.checkout = Files.createDirectory(checkout);
+        // The copy's ./jbang then finds the library installed, because the sources are the same.
+        ToolRunner.built();
+        GitScene.sh(
+                ToolRunner.root(),
+                "cp -r --parents .github examples jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit"
+                        + " lib/releases lib/src scripts " + checkout);
+        GitScene.sh(
+                checkout,
+                """
+                git init -q -b main
+                git config user.name Test
+                git config user.email test@example.com
+                git remote add origin %s
+                git add -A
+                git commit -q -m sources
+                git tag %s
+                git push -q --tags origin main
+                """
+                        .formatted(github.repository(), TAG));
+    }
+
+    /** Returns a step of the workflow, with the variables that GitHub Actions sets. */
+    static ToolRunner step(Path checkout, String name, String path) {
+        return ToolRunner.command(checkout.resolve(".github/release").toString(), name)
+                .env("PATH", path)
+                .env("GITHUB_REF_NAME", TAG)
+                .env("GITHUB_REPOSITORY", GitHubStandIn.REPOSITORY)
+                .env("GITHUB_ACTOR", "maintainer")
+                .env("GITHUB_ACTOR_ID", "1");
+    }
+
+    /** Runs the workflow's last job. These bundles stand in for the results of the jobs before it. Returns the last step. */
+    Run runTheWorkflow(List<Path> bundles) throws IOException {
+        Path dist = Files.createDirectories(checkout.resolve("dist"));
+        for (Path bundle : bundles) {
+            Files.createSymbolicLink(dist.resolve(bundle.getFileName()), bundle);
+        }
+        assertSucceeds(step(checkout, "files", github.pathWithGh()).start(checkout, ""));
+        Run run = step(checkout, "publish", github.pathWithGh()).start(checkout, "");
+        run.exit(ToolRunner.LONG_PATIENCE);
+        return run;
+    }
+
+    /** Releases the working tree with these bundles. */
+    public void release(List<Path> bundles) throws IOException {
+        assertSucceeds(runTheWorkflow(bundles));
+    }
+
+    /** Moves the default branch to a version that is not released. */
+    public void startTheNextVersion() {
+        GitScene.sh(
+                checkout,
+                """
+                sed -i -E 's/(rollcall(-parent|-all)?:|<version>)%s/\\199.0.0/' pom.xml scripts/*.java
+                git commit -q -a -m next
+                git push -q origin main
+                """
+                        .formatted(ToolRunner.version()));
+    }
+
+    private static void assertSucceeds(Run run) {
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+    }
+}

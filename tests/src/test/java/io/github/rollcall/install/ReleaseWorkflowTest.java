@@ -1,0 +1,197 @@
+package io.github.rollcall.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.tests.Packed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Releases the working tree on a stand-in for GitHub, and uses the release with plain JBang, empty caches and no checkout. */
+@Order(3)
+@Tag(Tier.SLOW)
+class ReleaseWorkflowTest {
+    private static final String RAW = "https://raw.githubusercontent.com/OWNER/REPO/catalog/";
+
+    @TempDir
+    private Path folder;
+
+    private GitHubStandIn github;
+    private Maintainer maintainer;
+    private List<Path> bundles;
+
+    @BeforeEach
+    void pushTheTag() throws IOException {
+        github = new GitHubStandIn(folder.resolve("github"));
+        maintainer = new Maintainer(github, folder.resolve("checkout"));
+        bundles =
+                List.of(Files.writeString(folder.resolve(Bundle.fileName("elb-presence", ToolRunner.version())), "x"));
+    }
+
+    @AfterEach
+    void stopTheServer() throws IOException {
+        github.close();
+    }
+
+    @Test
+    void aToolRunsByItsNameAlsoAfterTheDefaultBranchHasMovedOn() throws IOException {
+        String byName = block("README.md", "jbang elb-presence@OWNER/REPO/catalog");
+        maintainer.release(bundles);
+
+        assertThat(new Stranger("first").trustsTheRepository().types(byName)).contains("Usage: elb-presence");
+
+        maintainer.startTheNextVersion();
+        assertThat(new Stranger("second").trustsTheRepository().types(byName.replace("--help", "--version")))
+                .startsWith("elb-presence " + ToolRunner.version());
+    }
+
+    @Test
+    void aProtectedBranchIsExplainedAndTheReleaseIsStillPublished() throws IOException {
+        Programs.write(github.repository().resolve("hooks/pre-receive"), "#!/bin/sh\nexit 1\n");
+
+        Run run = maintainer.runTheWorkflow(bundles);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(run.err()).contains("pre-receive hook declined");
+        assertThat(run.out()).contains("::error::", "exclude the branch catalog from that rule");
+        assertThat(new Stranger("user")
+                        .types("curl -fsSL https://github.com/OWNER/REPO/releases/latest/download/install.sh"))
+                .contains("url='https://github.com/example/rollcall/releases/download/" + Maintainer.TAG + "'");
+
+        Files.delete(github.repository().resolve("hooks/pre-receive"));
+        maintainer.release(List.of());
+        assertThat(GitScene.sh(github.repository(), "git ls-tree --name-only catalog"))
+                .contains("jbang-catalog.json");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void copiedScriptsAndOperatorScriptsRun() throws IOException {
+        maintainer.release(bundles);
+
+        assertThat(new Stranger("tool").types(block("docs/publishing.md", "curl -fsSLO " + RAW)))
+                .contains("Usage: elb-presence");
+        assertThat(new Stranger("operator")
+                        .trustsTheRepository()
+                        .types("curl -fsSLO " + RAW
+                                + "examples/operator/etcd-hosts.java; jbang etcd-hosts.java --help\n"
+                                + "jbang drain-node@OWNER/REPO/catalog --help"))
+                .contains("Usage: etcd-hosts", "Usage: drain-node");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void theScriptOfTheReadmeRuns() throws IOException {
+        maintainer.release(bundles);
+        Moto moto = Moto.shared();
+        String web = moto.classic();
+        String id = moto.instance().instanceId();
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        Stranger user = new Stranger("user").trustsTheRepository();
+        Files.writeString(user.home.resolve("patch.jsh"), block("README.md", "// patch.jsh"));
+        Programs.write(user.home.resolve("patch"), "#!/bin/sh\necho patched $1\n");
+
+        String output = user.types("export AWS_ENDPOINT_URL=" + moto.url() + "\n"
+                + block("README.md", "jbang shell@").replace("INSTANCE_ID", id));
+
+        assertThat(output).contains("patched " + id);
+        assertThat(moto.members(web)).containsExactly(id);
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aCheckoutIsACatalogWithoutARelease() throws IOException {
+        Stranger user = new Stranger("user");
+
+        String output = user.types("export JBANG_REPO='" + Servers.repository() + "'; cd ../checkout\n"
+                + block("README.md", "./jbang elb-presence --help"));
+
+        assertThat(output.lines().filter(line -> line.startsWith("Usage: elb-presence")))
+                .hasSize(2);
+    }
+
+    /** Returns the first code block of a page that starts with this text. */
+    private static String block(String page, String start) throws IOException {
+        return Pattern.compile("(?ms)^```\\w+\\n(" + Pattern.quote(start) + ".*?)^```")
+                .matcher(Files.readString(ToolRunner.root().resolve(page)))
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(page + " has no block that starts with " + start))
+                .group(1);
+    }
+
+    /** A user with plain JBang and an empty home folder. JBang resolves no host name, and Maven Central is a local folder. */
+    private final class Stranger {
+        private final Path home;
+
+        Stranger(String name) throws IOException {
+            home = Files.createDirectory(folder.resolve(name));
+            Programs.write(
+                    Files.createDirectory(home.resolve("bin")).resolve("jbang"),
+                    Packed.jbang(
+                            "$JAVA_HOME/bin/java", ToolRunner.jbangsOwnJars().toString()));
+            Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n");
+            Path central = Servers.linkRepositoryWithout("io/github/rollcall", home.resolve("central"));
+            Files.writeString(
+                    Files.createDirectory(home.resolve(".m2")).resolve("settings.xml"),
+                    """
+                    <settings>
+                      <proxies><proxy><protocol>https</protocol><host>127.0.0.1</host><port>%d</port></proxy></proxies>
+                      <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>%s</url></mirror></mirrors>
+                    </settings>
+                    """
+                            .formatted(github.proxyPort(), central.toUri()));
+            GitScene.sh(
+                    home,
+                    "$JAVA_HOME/bin/keytool -importcert -noprompt -keystore trust.p12 -storepass changeit -file "
+                            + github.certificate());
+        }
+
+        /** At a terminal, JBang would ask instead. */
+        Stranger trustsTheRepository() throws IOException {
+            types(block("docs/publishing.md", "jbang trust add https://github.com/")
+                    .lines()
+                    .findFirst()
+                    .orElseThrow());
+            return this;
+        }
+
+        /** Runs commands that must all succeed, and returns their output. */
+        String types(String commands) {
+            ToolRunner shell = ToolRunner.command("sh", "-ec", commands.replace("OWNER/REPO", GitHubStandIn.REPOSITORY))
+                    .env("PATH", home.resolve("bin") + ":/usr/bin:/bin")
+                    .env("HOME", home.toString())
+                    .env("JBANG_DIR", home.resolve(".jbang").toString())
+                    .env("JBANG_REPO", home.resolve("repository").toString())
+                    .env("JBANG_CACHE_DIR", null)
+                    .env("XDG_CACHE_HOME", null)
+                    .env("JBANG_NO_VERSION_CHECK", "true")
+                    .env(
+                            "JBANG_JAVA_OPTIONS",
+                            "-Djdk.net.hosts.file=%1$s/hosts -Djavax.net.ssl.trustStore=%1$s/trust.p12".formatted(home)
+                                    + " -Djavax.net.ssl.trustStorePassword=changeit"
+                                    + " -Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort=" + github.proxyPort());
+            for (Map.Entry<String, String> variable : github.curlEnvironment().entrySet()) {
+                shell = shell.env(variable.getKey(), variable.getValue());
+            }
+            Run run = shell.start(home, "");
+            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+            return run.out();
+        }
+    }
+}
