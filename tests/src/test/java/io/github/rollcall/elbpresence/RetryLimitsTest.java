@@ -90,7 +90,7 @@ class RetryLimitsTest {
     }
 
     @Test
-    void aMissingLoadBalancerBesideAWorkingOneIsRetriedBeyondTheStartupPatience() {
+    void aMissingLoadBalancerBesideAWorkingOneIsRetriedWithoutALimit() {
         String log = InProcess.logOf(() -> {
             Run run = inService(" --elb late");
 

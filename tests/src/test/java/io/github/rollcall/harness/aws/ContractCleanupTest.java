@@ -56,8 +56,7 @@ class ContractCleanupTest {
     }
 
     @Test
-    void aRunWithAProfileAndTlsRemovesLeftoversAtItsStartAndItsOwnResourcesOnCtrlC(@TempDir Path folder)
-            throws IOException {
+    void aRunOverTlsRemovesLeftoversAndOnCtrlCItsOwnResources(@TempDir Path folder) throws IOException {
         ContractRun killed = abandonRun(Duration.ofHours(2));
         Path keys = Programs.write(
                 folder.resolve("keys"),
