@@ -45,7 +45,7 @@ final class HookClient {
     private String lastState = "";
     private boolean isStateDue;
     private TargetState timeoutReadFor = TargetState.UNKNOWN;
-    private volatile boolean isOtherHookWaiting;
+    private volatile Optional<TargetState> otherHookWaitsFor = Optional.empty();
     private volatile boolean wasChecked;
 
     /** This is the target state for which the hook needs no further call, or null if there is none. */
@@ -119,9 +119,14 @@ final class HookClient {
         return Optional.empty();
     }
 
-    /** The timeout may have been shortened since the check, so it is read once more when the heartbeats begin. */
+    /**
+     * The timeout may have been shortened since the check, so it is read once more when the heartbeats begin. If the first heartbeat has
+     * failed, a fleet is probably leaving, and its heartbeats need the request limit.
+     */
     private void refreshTimeout(TargetState target) {
-        boolean isDue = timeoutReadFor != target && !heartbeatInterval().equals(SHORTEST_HEARTBEAT);
+        boolean isDue = timeoutReadFor != target
+                && actionOutage.current() == null
+                && !heartbeatInterval().equals(SHORTEST_HEARTBEAT);
         timeoutReadFor = target;
         if (isDue) {
             try {
@@ -158,7 +163,7 @@ final class HookClient {
     }
 
     private Optional<Duration> notActive(TargetState target) {
-        isOtherHookWaiting = HookRules.waitsForOtherHook(target, lastState);
+        otherHookWaitsFor = Optional.of(target).filter(state -> HookRules.waitsForOtherHook(state, lastState));
         if (inactiveAttempts % ATTEMPTS_PER_READ == 0 || isStateDue) {
             String actual = api.lifecycleState();
             lastState = actual;
@@ -179,7 +184,7 @@ final class HookClient {
     private void restartPauses() {
         inactiveAttempts = 0;
         lastState = "";
-        isOtherHookWaiting = false;
+        otherHookWaitsFor = Optional.empty();
         retries.restart();
         untilActive.restart();
     }
@@ -251,9 +256,9 @@ final class HookClient {
         return Optional.ofNullable(checkOutage.current()).filter(HookErrors::isWrongHook);
     }
 
-    /** Returns true if the last attempt has shown that the instance waits only for other hooks. */
-    boolean isOtherHookWaiting() {
-        return isOtherHookWaiting;
+    /** Returns true if the last attempt has shown that the instance waits only for other hooks on its way to this state. */
+    boolean isOtherHookWaiting(TargetState target) {
+        return otherHookWaitsFor.equals(Optional.of(target));
     }
 
     /** Returns why the last check or call failed, or null if both succeeded. */

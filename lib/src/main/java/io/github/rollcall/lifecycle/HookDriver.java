@@ -165,7 +165,7 @@ final class HookDriver {
             wakeup.await(hook::wasChecked, CLOSE_PATIENCE);
         }
         Supplier<Action> pending =
-                () -> hook.isOtherHookWaiting() ? Action.NONE : hook.pending(target.get(), report.progress);
+                () -> hook.isOtherHookWaiting(target.get()) ? Action.NONE : hook.pending(target.get(), report.progress);
         BooleanSupplier isOver = () -> pending.get() != Action.COMPLETE || isExpired();
         Duration waited = Duration.ZERO;
         while (true) {

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolCommand;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.aws.Balancer;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,6 +121,35 @@ class RemoteHookTest {
     }
 
     @Test
+    @Tag(Tier.LONG)
+    void anUnreachableEc2EndsTheCommandWithinAboutTwoMinutes() throws IOException {
+        HttpServer ec2 = ec2("unreachable");
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
+                MetadataServer otherHost = MetadataServer.of("i-2", "10.0.0.2")) {
+            aws.ipTargetGroup("api").with(ADDRESS);
+            ScalingInstance instance = aws.group("web")
+                    .terminationHook("leave", Duration.ofHours(1))
+                    .instance("i-1")
+                    .terminate();
+
+            try (var run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
+                    .env(
+                            "AWS_ENDPOINT_URL_EC2",
+                            "http://127.0.0.1:" + ec2.getAddress().getPort())
+                    .on(otherHost)
+                    .args("--deregister-only", "--everywhere", "--instance-id", "i-1", "--termination-hook", "leave")
+                    .start()) {
+                assertThat(run.exit(Duration.ofMinutes(3))).as("%s", run).isEqualTo(75);
+                assertThat(run.err()).containsPattern("the search is incomplete.*--private-ip");
+            }
+            assertThat(instance.completions()).isEmpty();
+        } finally {
+            ec2.stop(0);
+        }
+    }
+
+    @Test
     void anInstanceThatEc2NoLongerListsWasOnlyAWarningIn040() throws IOException {
         leaveAsUnknownInstance(Release.V0_4_0.tool("ElbPresence"), "", "warning");
     }
@@ -186,6 +217,9 @@ class RemoteHookTest {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
+                if (scene.equals("unreachable")) {
+                    return;
+                }
                 boolean isRepeated = requests.getAndIncrement() > 0;
                 String xml = response(isRepeated && scene.endsWith("at first") ? "two own addresses" : scene);
                 byte[] body = xml.getBytes(StandardCharsets.UTF_8);

@@ -76,6 +76,19 @@ class HookClientTest {
     }
 
     @Test
+    void aWaitForTheLaunchHookIsKnownOnlyForTheWarmPool() {
+        instance.launchIntoWarmPool();
+
+        termination.step(TargetState.WARMED_RUNNING, OUT);
+        assertThat(termination.isOtherHookWaiting(TargetState.WARMED_RUNNING)).isFalse();
+        assertThat(termination.step(TargetState.WARMED_RUNNING, OUT)).isPresent();
+
+        assertThat(termination.isOtherHookWaiting(TargetState.WARMED_RUNNING)).isTrue();
+        assertThat(termination.isOtherHookWaiting(TargetState.WARMED_TERMINATED))
+                .isFalse();
+    }
+
+    @Test
     void heartbeatsAreSentUntilTheInstanceIsOut() {
         instance.terminate();
         assertThat(termination.step(TargetState.TERMINATED, IN_SERVICE))

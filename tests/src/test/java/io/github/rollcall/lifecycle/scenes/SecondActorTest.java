@@ -99,6 +99,9 @@ class SecondActorTest {
                 WayOutFixture it = new WayOutFixture(caller, state)) {
             try {
                 String hook = begin(story, it);
+                // lbmanager removes the member by itself, and the load balancer is not polled while the hook is
+                // inactive.
+                it.mayMissLinger = story == Story.LATE_HOOK && change == Change.REGISTER && caller.usesKeys();
                 Duration start = it.simulation.elapsed();
                 it.simulation.after(moment, () -> make(change, it));
                 it.simulation.runUntil(() -> !it.instance.completions().isEmpty(), ofMinutes(12));

@@ -71,6 +71,9 @@ final class WayOutFixture implements AutoCloseable {
     /** This is true if the manual documents that the caller gives up in this scene. */
     boolean mayGiveUp;
 
+    /** This is true if another registration can begin and be drained between two reads, so that no linger follows it. */
+    boolean mayMissLinger;
+
     private final SimulatedRegistry registry = new SimulatedRegistry(simulation, aws, api, ID);
     private final List<Balancer> balancers = new ArrayList<>(List.of(api));
     private final Path state;
@@ -99,7 +102,10 @@ final class WayOutFixture implements AutoCloseable {
                     .isPresent();
             if (!mayGiveUp) {
                 assertThat(hasTraffic).as("traffic when the hook is completed").isFalse();
-                assertThat(lastTraffic.isZero() ? LINGER : simulation.elapsed().minus(lastTraffic))
+                assertThat(
+                                lastTraffic.isZero() || mayMissLinger
+                                        ? LINGER
+                                        : simulation.elapsed().minus(lastTraffic))
                         .as("the linger after the drain")
                         .isGreaterThanOrEqualTo(LINGER);
             }
