@@ -163,7 +163,7 @@ public final class BackupResolver {
         if (owner.isElsewhereThan(group)) {
             // Nothing shows whether that group has ended. It may only have tested a backup that belongs to the
             // requester.
-            newest(history -> history.newest().isPresent() && mayBeLocal(lineage.groupOf(history), owner))
+            newest(history -> hasOtherData(history, only) && mayBeLocal(lineage.groupOf(history), owner))
                     .ifPresent(local -> {
                         throw ambiguous(List.of(local, only));
                     });
@@ -190,6 +190,13 @@ public final class BackupResolver {
                 + "; use one prefix per group. To take over that data, stop that cluster, choose its last backup from"
                 + " --list-backups, and " + PASS_KEY
                 + history.newest().map(this::howToCopy).orElse(""));
+    }
+
+    /** Returns true if a history has data that the chosen one may lack. A history without backups has the data that it restored. */
+    private static boolean hasOtherData(History history, History chosen) {
+        boolean isSameData = chosen.backups().isEmpty()
+                && chosen.provenance().parentName().equals(history.provenance().parentName());
+        return history.newest().isPresent() || (history.restore().isPresent() && !isSameData);
     }
 
     /** Returns true if a group may have run in the requester's region and account before the owner of the newest history started. */

@@ -134,6 +134,14 @@ class LineageRulesTest {
             1 g=a h=1; 2 g=b@eu h=2 from=0           | c@us | 1
             1 g=b h=1; 2 g=b@eu h=2                  | c@us | refused 0 1
             1 h=1; 2 g=b@eu h=2                      | c@us | refused 0 1
+            # A local restore counts before its first backup too, unless the other region has only the same data.
+            1 g=a h=1; 2 g=b h=2 from=0 record; 3 g=b@eu h=3 from=0           | c@us | refused 2
+            1 g=a h=1; 2 g=b@us h=2 from=0 record; 3 g=b@eu h=3 from=0        | c@us | refused 2
+            1 g=a h=1; 2 g=b h=2 from=0 record; 3 g=b@eu h=3 from=0; 4 g=b@eu h=4 from=2 record | c@us | refused
+            1 g=a h=1; 2 g=b h=2 from=0 record; 3 g=b@eu h=3 from=0 record    | c@us | 0
+            1 g=a h=1; 2 g=b@eu h=2 from=0 record; 3 g=b@eu h=3 from=0        | c@us | 2
+            # Backups of version 0.3.0 do not show whether cluster 1 was founded again or ran beside cluster 2.
+            1; 2; 1                                  | a@us | refused 1 2
             # A restored cluster has the data that it was restored from, until any version backs it up.
             1 outside; 2 g=a h=1 from=0 record       | a    | 0
             1; 2 g=a h=1 from=0 record; 3 g=b h=2 record; 2 | a | 3
@@ -163,7 +171,7 @@ class LineageRulesTest {
         } catch (RollcallException e) {
             result = "refused " + indexes(e.getMessage());
         }
-        assertThat(result).isEqualTo(expected);
+        assertThat(result.strip()).isEqualTo(expected);
     }
 
     private String indexes(String text) {
