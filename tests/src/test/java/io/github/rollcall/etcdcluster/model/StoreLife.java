@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -101,6 +103,9 @@ final class StoreLife {
 
     private boolean hasUnattributedBackups;
 
+    /** True if production was founded again, and its backups look like those of one cluster that ran beside the clusters in between. */
+    private boolean looksConcurrent;
+
     StoreLife(long seed, Version first, ModelRelease release040, ModelRelease product) {
         this.product = product;
         this.release040 = release040;
@@ -141,6 +146,8 @@ final class StoreLife {
                 if (random.nextBoolean()) {
                     existing.remove(production.site);
                 }
+                // The move starts a history only if the store can see that the group has changed.
+                looksConcurrent &= !production.isNamed;
                 rename();
                 production.prunable.clear();
                 hasUnattributedBackups |= hasOldBackups && production.version == Version.PRODUCT;
@@ -183,15 +190,32 @@ final class StoreLife {
         serial++;
         boolean hasSameAddresses = group.member != null && random.nextBoolean();
         long clusterId = hasSameAddresses ? 1_000_000L + group.site.hashCode() % 1000 : serial;
+        boolean followsOthers = hasSameAddresses && (looksConcurrent || group.member.clusterId() != clusterId);
+        OptionalLong oldRevision = revisionOfLast030Backup(clusterId);
         start(group, new Member(clusterId, 1, "i-" + serial));
         backUp(group);
+        looksConcurrent |= followsOthers && oldRevision.stream().anyMatch(old -> old <= group.member.revision());
+    }
+
+    /** Returns empty unless version 0.3.0 took the last backup with this cluster ID. Such a backup names no members. */
+    private OptionalLong revisionOfLast030Backup(long clusterId) {
+        return bucket.items.keySet().stream()
+                .filter(name -> name.contains("Z_%x_r".formatted(clusterId)))
+                .max(Comparator.naturalOrder())
+                .filter(name -> !bucket.items.get(name).metadata().containsKey("rollcall-history"))
+                .stream()
+                .mapToLong(StoreLife::revisionOf)
+                .findFirst();
+    }
+
+    private static long revisionOf(String backup) {
+        return Long.parseLong(backup.replaceAll(".*_r(\\d+)_.*", "$1"));
     }
 
     private void restore(Deployment group, String backup) {
         serial++;
         long bump = random.nextBoolean() ? 1_000_000_000L * serial : 0;
-        long revision = Long.parseLong(backup.replaceAll(".*_r(\\d+)_.*", "$1"));
-        start(group, new Member(serial, revision + bump, "i-" + serial));
+        start(group, new Member(serial, revisionOf(backup) + bump, "i-" + serial));
         story.add(group.site + " restores " + backup);
         deployments.stream()
                 .filter(other -> other != group && other.backups.contains(backup))
@@ -211,6 +235,7 @@ final class StoreLife {
 
     private void start(Deployment group, Member member) {
         group.member = member;
+        looksConcurrent &= group != production;
         group.prunable.clear();
         if (group.version == Version.PRODUCT) {
             hasUnattributedBackups |= group == production && hasOldBackups;
@@ -299,21 +324,22 @@ final class StoreLife {
     /** Each group is asked, and so are groups that could start now. The conditions for a refusal are those of the manual. */
     private List<Question> questions() {
         boolean isShared = deployments.size() > 1;
+        boolean isAmbiguous = isShared || looksConcurrent;
         List<Question> questions = new ArrayList<>();
         for (Deployment group : deployments) {
-            boolean mayRefuse = group.isNamed ? group.mayBeReplaced : isShared;
+            boolean mayRefuse = group.isNamed ? group.mayBeReplaced : isAmbiguous;
             questions.add(new Question("itself", group.site, beside(group.site), group.rightData, mayRefuse));
         }
         Site fresh = new Site("new", "us-east-1", "1");
         Set<String> withoutProduction = beside(fresh);
         withoutProduction.remove(production.site.name());
-        questions.add(new Question("a replacement", fresh, withoutProduction, production.rightData, isShared));
+        questions.add(new Question("a replacement", fresh, withoutProduction, production.rightData, isAmbiguous));
         if (production.isNamed) {
             questions.add(new Question("a neighbor", fresh, beside(fresh), ModelRelease.REFUSED, true));
         }
         if (!isShared) {
-            questions.add(
-                    new Question("a namesake", namesake(0), Set.of(), production.rightData, hasUnattributedBackups));
+            boolean mayRefuse = hasUnattributedBackups || looksConcurrent;
+            questions.add(new Question("a namesake", namesake(0), Set.of(), production.rightData, mayRefuse));
         }
         return questions;
     }
