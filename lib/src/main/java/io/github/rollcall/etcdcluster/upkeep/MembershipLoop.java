@@ -8,6 +8,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,7 +22,9 @@ import org.jspecify.annotations.NullMarked;
 final class MembershipLoop {
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration LEAVE_RETRY = Duration.ofSeconds(2);
+    private static final Duration BACKUP_RETRY = Duration.ofMinutes(1);
     private static final Duration REMOVAL_INTERVAL = Duration.ofSeconds(15);
+    private static final Staying NO_NOTICE = new Staying(Presence.PRESENT, OptionalLong.empty());
 
     /** The membership changes and backups. None of them throws an exception for a failed request. */
     interface Actions extends TerminationPlan.Actions {
@@ -34,8 +37,8 @@ final class MembershipLoop {
 
     private sealed interface Phase {}
 
-    /** The member stays. The presence is the last one that was acted on. */
-    private record Staying(Presence handled) implements Phase {}
+    /** The member stays. The presence is the last one that was acted on. A failed backup is retried at {@code retryAt}. */
+    private record Staying(Presence handled, OptionalLong retryAt) implements Phase {}
 
     /** The termination hook is held. */
     private record Leaving(TerminationPlan plan) implements Phase {}
@@ -54,7 +57,7 @@ final class MembershipLoop {
     private final Duration leaveTimeout;
     private final Timeline time;
     private final Log log = Log.of("leave");
-    private Phase phase = new Staying(Presence.PRESENT);
+    private Phase phase = NO_NOTICE;
     private long nextRemoval;
 
     MembershipLoop(
@@ -116,11 +119,19 @@ final class MembershipLoop {
     /** A removed member cannot return with its data, so a notice that can pass causes only a backup. */
     private Phase stay(Presence presence) {
         hooks.accept(health.get() instanceof Serving ? Progress.IN_SERVICE : Progress.IN_TRANSITION);
-        Phase next = new Staying(presence);
-        if (presence instanceof Presence.Absent notice && !next.equals(phase)) {
+        Staying before = phase instanceof Staying staying ? staying : NO_NOTICE;
+        if (presence instanceof Presence.Absent notice && !notice.equals(before.handled())) {
             log.info("the member stays in the cluster, because the instance can return", "reason", notice.reason());
-            care.backUp();
+            return new Staying(presence, backUp());
         }
-        return next;
+        boolean isRetryDue = before.retryAt().stream().anyMatch(due -> time.nanoTime() - due >= 0);
+        return new Staying(presence, isRetryDue ? backUp() : before.retryAt());
+    }
+
+    /** Takes a backup, and returns the time of the next attempt if it failed. */
+    private OptionalLong backUp() {
+        return care.backUp() == TerminationPlan.Saved.FAILED
+                ? OptionalLong.of(time.nanoTime() + BACKUP_RETRY.toNanos())
+                : OptionalLong.empty();
     }
 }

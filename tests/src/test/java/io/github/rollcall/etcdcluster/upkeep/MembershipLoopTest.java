@@ -56,6 +56,22 @@ class MembershipLoopTest {
     }
 
     @Test
+    void aFailedBackupForANoticeThatCanEndIsRetriedUntilItSucceeds() {
+        node.saved = TerminationPlan.Saved.FAILED;
+        node.presence = new Presence.Absent(Reason.SCALE_IN, "standby", null);
+        node.run(60);
+        assertThat(node.callsOf("backUp")).isOne();
+        node.run(1);
+        assertThat(node.callsOf("backUp")).isEqualTo(2);
+
+        // Only a success clears the failure from the status page and the metrics.
+        node.presence = Presence.PRESENT;
+        node.saved = TerminationPlan.Saved.DONE;
+        node.run(600);
+        assertThat(node.callsOf("backUp")).isEqualTo(3);
+    }
+
+    @Test
     void theLastMemberHoldsTheHookUntilItHasLeft() {
         node.run(1);
         node.terminate(null);
