@@ -169,6 +169,19 @@ class FullBalancerReconcilerTest {
         assertThat(after(0)).isEqualTo("i-1 new new new");
     }
 
+    @Test
+    void anUnhealthyMemberThatStaysDoesNotKeepAllNewMembersOut() {
+        aws.inService.remove("i-1");
+        put("multiple", "i-1 i-5 i-6 i-7");
+        assertThat(after(60)).isEqualTo("i-1 i-3 i-4 new");
+
+        state = newState();
+        assertThat(after(60)).as("after a change of the leader").isEqualTo("i-1 i-3 i-4 new");
+
+        aws.inService.addAll(ids(NEW));
+        assertThat(after(0)).isEqualTo("i-1 new new new");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {ExitCode.REFUSED, ExitCode.TEMPORARY})
     void withoutHealthHalfOfTheMembersLeaveFirstAndNothingWaits(int exit) {

@@ -50,9 +50,13 @@ final class RoomRule {
             // A load balancer without a healthy member can still send requests to the unhealthy ones.
             return staying.isEmpty() ? unhealthyFirst(old, inService, half) : old;
         }
-        return staying.isEmpty() && wait == Wait.NOT_BEGUN
-                ? unhealthyFirst(old, inService, Math.max(half, unhealthy.size()))
-                : unhealthy;
+        if (wait == Wait.RUNNING) {
+            return unhealthy;
+        }
+        // A member that stays may never become healthy, so new members need room. Half of all members are kept, because
+        // a new leader cannot tell such a member from a new one that it should wait for.
+        int count = staying.isEmpty() ? half : old.size() - (registered.size() + 1) / 2;
+        return unhealthyFirst(old, inService, Math.max(count, unhealthy.size()));
     }
 
     /** Chooses this many members. Members with the same health are chosen by name. */
