@@ -238,6 +238,24 @@ class FoundingRulesTest extends ClusterScene {
         assertThat(InProcess.logOf(() -> chooser.fresh(view(A)))).isEmpty();
     }
 
+    /** An earlier backup with a higher revision is from a cluster that was founded again with the same ID. */
+    @ParameterizedTest(name = "taken {0} seconds later")
+    @CsvSource({"60, true", "-60, false"})
+    void aRestoreByKeyNamesANewerBackupFromAMergedStore(int seconds, boolean warns) {
+        backupOf("etcd", 6);
+        Backup named = backupOf("etcd", 7);
+        Instant time = TAKEN.plusSeconds(seconds);
+        Succession.Source source = new Succession.Source(7, 60, List.of(), true);
+        Succession.Group owner = new Succession.Group(GroupId.named("etcd"), true);
+        Backup merged = store.add(
+                time, 7, 60, Succession.next(new HistoryReader(new MemoryStore()).read(), source, owner, time, false));
+
+        restore(named.key());
+
+        String log = InProcess.logOf(() -> chooser.fresh(view(A)));
+        assertThat(log.contains(merged.key())).as(log).isEqualTo(warns);
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({"production, true", "etcd, false"})
     void onlyAnotherGroupIsToldHowToStartACopy(String group, boolean isTold) {

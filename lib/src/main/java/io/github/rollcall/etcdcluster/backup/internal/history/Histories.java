@@ -67,11 +67,17 @@ public record Histories(List<History> all, List<String> otherObjects) {
         return newest(history -> history.has(backup.key()));
     }
 
-    /** Returns the newest backup of a backup's cluster, unless that is the backup itself. The cluster may have changed its group. */
+    /**
+     * Returns the newest backup of a backup's cluster, unless that is the backup itself. The cluster may have changed its group.
+     * After two stores were merged, its later backups can have a lower history number. The result is used only for warnings, so
+     * the clock may decide that case.
+     */
     public Optional<Backup> newerThan(Backup backup) {
         return of(backup).stream()
                 .flatMap(source -> all.stream()
-                        .filter(history -> history.number() >= source.number() && history.isSameClusterAs(source)))
+                        .filter(history -> history.isSameClusterAs(source))
+                        .filter(history -> history.number() >= source.number()
+                                || history.lastTime().isAfter(source.lastTime())))
                 .flatMap(history -> history.newest().stream())
                 .max(History.DATA_ORDER)
                 .filter(newest -> History.DATA_ORDER.compare(newest, backup) > 0);
