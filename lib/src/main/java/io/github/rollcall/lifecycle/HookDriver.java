@@ -121,11 +121,9 @@ final class HookDriver {
     }
 
     void report(Progress now) {
-        if (report.progress != now || now == Progress.OUT || !sendsHeartbeats) {
-            report = new Report(now, target.get(), wakeup.timeline().nanoTime());
-            sendsHeartbeats = true;
-            wakeup.wake();
-        }
+        report = new Report(now, target.get(), wakeup.timeline().nanoTime());
+        sendsHeartbeats = true;
+        wakeup.wake();
     }
 
     void stopHeartbeats() {
