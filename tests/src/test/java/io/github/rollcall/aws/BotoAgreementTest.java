@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +111,39 @@ class BotoAgreementTest extends AwsScene {
         write(".aws/config", "[default]|" + setting);
 
         succeeds(probe());
+    }
+
+    /** The SDK reads these variables from the process, so the tool cannot run in this JVM. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "no"})
+    void anEmptyOrNegativeFlagVariableIsAccepted(String value) {
+        ToolRunner.Run run = statusProcess()
+                .env("AWS_USE_FIPS_ENDPOINT", value)
+                .env("AWS_USE_DUALSTACK_ENDPOINT", value)
+                .env("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", value)
+                .env("AWS_DISABLE_REQUEST_COMPRESSION", value)
+                .run();
+
+        assertThat(calls).as("%s", run).isNotEmpty();
+    }
+
+    @Test
+    void anEmptyFlagVariableDoesNotOverrideTheProfile() throws IOException {
+        Path config = write("config", "[default]|use_fips_endpoint = true");
+
+        ToolRunner.Run run = statusProcess()
+                .env("AWS_CONFIG_FILE", config.toString())
+                .env("AWS_USE_FIPS_ENDPOINT", "")
+                .run();
+
+        assertThat(run.err()).contains("FIPS and custom endpoint are not supported");
+    }
+
+    private ToolRunner statusProcess() {
+        return ToolRunner.withoutJbang("ElbPresence")
+                .aws(URI.create(url()))
+                .on(metadata)
+                .args("--elb", "web", "--status");
     }
 
     @ParameterizedTest

@@ -145,10 +145,11 @@ public final class AwsConfiguration {
         for (SdkSystemSetting flag : List.of(
                 SdkSystemSetting.AWS_USE_FIPS_ENDPOINT,
                 SdkSystemSetting.AWS_USE_DUALSTACK_ENDPOINT,
+                SdkSystemSetting.AWS_DISABLE_REQUEST_COMPRESSION,
                 SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS)) {
             String value = System.getenv(flag.environmentVariable());
-            if (value != null && isOtherWordForFalse(value) && System.getProperty(flag.property()) == null) {
-                System.setProperty(flag.property(), "false");
+            if (value != null && (value.isBlank() || isOtherWordForFalse(value))) {
+                SdkProfileGuard.disableInSdk(flag.property());
             }
         }
     }

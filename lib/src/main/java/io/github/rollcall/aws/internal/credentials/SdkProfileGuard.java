@@ -1,8 +1,10 @@
 package io.github.rollcall.aws.internal.credentials;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,9 @@ public final class SdkProfileGuard {
     private static final List<String> FILE_PROPERTIES = List.of("aws.configFile", "aws.sharedCredentialsFile");
     private static final Object LOCK = new Object();
 
+    /** The properties that {@link #disableInSdk} has set. Access requires {@link #LOCK}. */
+    private static final Set<String> DISABLED = new HashSet<>();
+
     private SdkProfileGuard() {}
 
     /** Runs code that builds a client. */
@@ -32,10 +37,21 @@ public final class SdkProfileGuard {
         return builder.get();
     }
 
-    /** Returns a system property, but never a value that another thread has set temporarily. */
+    /** Sets a system property to false unless it has a value. {@link #property} hides it, so it does not override the profile. */
+    static void disableInSdk(String name) {
+        synchronized (LOCK) {
+            if (System.getProperty(name) == null) {
+                System.setProperty(name, "false");
+                DISABLED.add(name);
+            }
+        }
+    }
+
+    /** Returns a system property, but never a value that this class has set for the SDK. */
     public static @Nullable String property(String name) {
         synchronized (LOCK) {
-            return System.getProperty(name);
+            String value = System.getProperty(name);
+            return DISABLED.contains(name) && "false".equals(value) ? null : value;
         }
     }
 
