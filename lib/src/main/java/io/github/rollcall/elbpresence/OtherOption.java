@@ -15,7 +15,8 @@ final class OtherOption {
                 switch (AwsErrors.code(error)) {
                     case "LoadBalancerNotFound" ->
                         "for an Application or Network Load Balancer, pass its target group with --target-group";
-                    case "TargetGroupNotFound" -> "for a Classic Load Balancer, use --elb";
+                    case "TargetGroupNotFound" ->
+                        "name the target group, not the load balancer, or use --elb for a Classic Load Balancer";
                     default -> "";
                 };
         return advice.isEmpty()

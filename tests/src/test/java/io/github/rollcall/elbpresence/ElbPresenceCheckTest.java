@@ -196,7 +196,7 @@ class ElbPresenceCheckTest {
                 CheckReport.of(check("--elb", "api", "--target-group", "web").run());
 
         assertThat(report.row("elb/api").remedy()).contains("--target-group");
-        assertThat(report.row("tg/web").remedy()).contains("--elb");
+        assertThat(report.row("tg/web").remedy()).contains("--elb", "not the load balancer");
         InProcess status =
                 InProcess.script("ElbPresence").aws(iam.url()).on(metadata).args("--status");
         assertThat(status.args("--elb", "api").run().err()).contains("not found", "--target-group");
