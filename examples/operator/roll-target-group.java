@@ -17,7 +17,10 @@ import io.github.rollcall.tool.Tool;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,6 +62,12 @@ class RollTargetGroup extends Tool {
 
     @Override
     public Integer call() {
+        if (command.get(0).equals("--")) {
+            command = command.subList(1, command.size());
+        }
+        if (command.isEmpty()) {
+            throw new RollcallException(ExitCode.USAGE, "COMMAND is missing");
+        }
         Rollcall rc = Rollcall.of(aws);
         String name = group.contains("/") ? group : "tg/" + group;
         // The members that an earlier run left out come first in this list.
@@ -73,25 +82,51 @@ class RollTargetGroup extends Tool {
                 throw new RollcallException(ExitCode.TEMPORARY, member + ": nothing was done");
             }
         }
-        members.stream()
-                .collect(Collectors.groupingBy(Registration::id, LinkedHashMap::new, Collectors.toList()))
-                .forEach((id, ports) -> {
-                    if (wasRemoved(rc, name, id)) {
-                        Log.of(name).warn("skipped, because it was deregistered during the roll", "member", id);
-                    } else {
-                        rc.whileOut(ports, timeout, () -> deploy(rc, id));
-                    }
-                });
+        Map<String, List<Registration>> instances = byInstance(members);
+        instances.forEach((id, listed) -> {
+            List<Registration> ports = currentPorts(rc, name, id, listed);
+            if (ports.isEmpty()) {
+                Log.of(name).warn("skipped, because it was deregistered during the roll", "member", id);
+            } else {
+                rc.whileOut(ports, timeout, () -> deploy(rc, id));
+            }
+        });
+        warnAboutNewInstances(rc, name, instances.keySet());
         return ExitCode.OK;
     }
 
-    private static boolean wasRemoved(Rollcall rc, String name, String id) {
+    private static Map<String, List<Registration>> byInstance(List<Registration> members) {
+        return members.stream()
+                .collect(Collectors.groupingBy(Registration::id, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    /** Adds the ports that were registered after the start. Returns an empty list if somebody has removed the instance. */
+    private static List<Registration> currentPorts(Rollcall rc, String name, String id, List<Registration> listed) {
         try {
-            return rc.members(name).stream().noneMatch(one -> one.id().equals(id) && one.state() != State.DRAINING)
-                    && rc.leftOut(name).stream().noneMatch(one -> one.id().equals(id));
+            List<Registration> current = byInstance(rc.members(name)).getOrDefault(id, List.of());
+            if (current.stream().allMatch(one -> one.state() == State.DRAINING)
+                    && !byInstance(rc.leftOut(name)).containsKey(id)) {
+                return List.of();
+            }
+            Map<String, Registration> ports = new LinkedHashMap<>();
+            Stream.concat(listed.stream(), current.stream()).forEach(one -> ports.putIfAbsent(one.member(), one));
+            return List.copyOf(ports.values());
         } catch (RollcallException e) {
             // whileOut retries, and does not register a member that somebody else has removed.
-            return false;
+            return listed;
+        }
+    }
+
+    private static void warnAboutNewInstances(Rollcall rc, String name, Set<String> known) {
+        Log log = Log.of(name);
+        try {
+            rc.members(name).stream()
+                    .filter(one -> one.state() != State.DRAINING && !known.contains(one.id()))
+                    .map(Registration::id)
+                    .distinct()
+                    .forEach(id -> log.warn("skipped, because it was registered during the roll", "member", id));
+        } catch (RollcallException e) {
+            log.warn("cannot check for instances that were registered during the roll: " + e.getMessage());
         }
     }
 

@@ -106,6 +106,55 @@ class ShippedScriptsTest {
     }
 
     @Test
+    void aRollDrainsAPortThatWasRegisteredAfterItsStart() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        Member added = new Member(SECOND, 9090);
+        registerAfterTheFirstDeregistration(api, added);
+
+        InProcess.Run run = operator("roll-target-group.java", "api", "true").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).containsSubsequence(": drained member=" + added, ": registered member=" + SECOND);
+        assertThat(api.registered()).hasSize(3);
+    }
+
+    @Test
+    void aRollNamesAnInstanceThatWasRegisteredAfterItsStart() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        registerAfterTheFirstDeregistration(api, new Member("10.0.0.3", 8080));
+
+        InProcess.Run run = operator("roll-target-group.java", "api", "true").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err().lines().filter(line -> line.contains("warning")))
+                .singleElement()
+                .asString()
+                .contains("skipped", "member=10.0.0.3");
+    }
+
+    private void registerAfterTheFirstDeregistration(Balancer group, Member member) {
+        AtomicInteger deregistrations = new AtomicInteger();
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets") && deregistrations.incrementAndGet() == 1) {
+                group.register(member);
+            }
+        });
+    }
+
+    @Test
+    void aRollAcceptsTwoHyphensBeforeItsCommand() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+
+        assertThat(operator("roll-target-group.java", "api", "--").run().exit()).isEqualTo(64);
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+        InProcess.Run run =
+                operator("roll-target-group.java", "api", "--", "true").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
     void aMasterThatItsJobLeftOutFailsUntilItIsBack() {
         Balancer api = instant(aws.targetGroup("api").with("i-1", "i-2"));
         Duration slot = Duration.ofDays(18_250);
