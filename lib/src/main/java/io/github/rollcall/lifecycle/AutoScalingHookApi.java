@@ -70,6 +70,8 @@ final class AutoScalingHookApi implements HookApi {
         List<LifecycleHook> hooks = call("DescribeLifecycleHooks", () -> client().describeLifecycleHooks(
                                 r -> r.autoScalingGroupName(groupName)))
                 .lifecycleHooks();
+        boolean hasOtherHook =
+                hooks.stream().anyMatch(one -> hook.kind().transition.equals(one.lifecycleTransition()));
         for (LifecycleHook candidate : hooks) {
             if (!hook.name().equals(candidate.lifecycleHookName())) {
                 continue;
@@ -77,7 +79,8 @@ final class AutoScalingHookApi implements HookApi {
             if (!hook.kind().transition.equals(candidate.lifecycleTransition())) {
                 throw HookErrors.wrongHook(
                         "the lifecycle hook '" + hook.name() + "' is for " + candidate.lifecycleTransition() + ", but "
-                                + hook.kind().option + " needs a hook for " + hook.kind().transition);
+                                + hook.kind().option + " needs a hook for " + hook.kind().transition,
+                        hasOtherHook);
             }
             return candidate;
         }
@@ -86,7 +89,8 @@ final class AutoScalingHookApi implements HookApi {
         throw HookErrors.wrongHook(
                 "the Auto Scaling group '" + groupName + "' has no lifecycle hook '" + hook.name() + "'"
                         + (names.isEmpty() ? "" : " (it has " + String.join(", ", names) + ")") + "; check "
-                        + hook.kind().option);
+                        + hook.kind().option,
+                hasOtherHook);
     }
 
     @Override

@@ -256,6 +256,13 @@ final class HookClient {
         return Optional.ofNullable(checkOutage.current()).filter(HookErrors::isWrongHook);
     }
 
+    /** Returns true if this is a termination hook, and the last check and call have shown that the group has none. */
+    boolean isGroupWithoutTerminationHook() {
+        return hook.kind() == Hook.Kind.TERMINATION
+                && actionOutage.current() == null
+                && wrongHook().filter(HookErrors::isGroupWithoutHook).isPresent();
+    }
+
     /** Returns true if the last attempt has shown that the instance waits only for other hooks on its way to this state. */
     boolean isOtherHookWaiting(TargetState target) {
         return otherHookWaitsFor.equals(Optional.of(target));

@@ -131,11 +131,11 @@ final class HookDriver {
         wakeup.wake();
     }
 
-    /** Returns the error if the instance needs a termination hook now, and its group does not have the named one. */
+    /** Returns the error if the instance may wait for a termination hook, and its group does not have the named one. */
     Optional<RollcallException> wrongTerminationHook() {
         return hooks.stream()
-                .filter(hook ->
-                        HookRules.action(hook.hook().kind(), target.get(), Progress.IN_TRANSITION) != Action.NONE)
+                .filter(hook -> hook.pending(target.get(), Progress.IN_TRANSITION) != Action.NONE)
+                .filter(hook -> !hook.isGroupWithoutTerminationHook())
                 .flatMap(hook -> hook.wrongHook().stream())
                 .findFirst();
     }
@@ -181,7 +181,7 @@ final class HookDriver {
             expired = Optional.empty();
             reportAgain.run();
         }
-        Action left = pending.get();
+        Action left = hook.isGroupWithoutTerminationHook() ? Action.NONE : pending.get();
         if (left != Action.NONE) {
             String problem = left == Action.COMPLETE
                     ? "could not confirm that the lifecycle hook is completed"

@@ -202,6 +202,29 @@ class ChangedWorldTest {
         assertThat(log).contains("lifecycle hook '" + hook + "'");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300})
+    void aGroupWithoutTerminationHooksDoesNotFailACommand(int secondsTerminating) {
+        api.with(ID);
+        instance.moveTo(aws.group("staging").launchHook("ready", ofMinutes(60)));
+        instance.terminateAfter(ofSeconds(secondsTerminating));
+
+        assertThat(exitCode(tool(DAEMON).start(instance, ElbPresenceService::deregisterOnly)))
+                .isZero();
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
+        assertThat(time.elapsed()).isLessThan(ofSeconds(100));
+    }
+
+    @Test
+    void aWrongHookDoesNotFailACommandIfTheInstanceNoLongerWaits() {
+        api.with(ID);
+        instance.forceTerminate();
+
+        assertThat(exitCode(tool("--target-group api --termination-hook drian")
+                        .start(instance, ElbPresenceService::deregisterOnly)))
+                .isZero();
+    }
+
     @Test
     void aRetainedInstanceWaitsForNoHook() {
         api.with(ID);

@@ -12,18 +12,33 @@ public final class HookErrors {
     /** Marks the errors of {@link #wrongHook}. */
     private static final class WrongHook extends Exception {
         private static final long serialVersionUID = 1;
+
+        private final boolean hasOtherHook;
+
+        WrongHook(boolean hasOtherHook) {
+            this.hasOtherHook = hasOtherHook;
+        }
     }
 
     private HookErrors() {}
 
-    /** Returns the error for a hook that the group does not have, or has for the other transition. */
-    public static RollcallException wrongHook(String message) {
-        return new RollcallException(ExitCode.CONFIG, message, new WrongHook());
+    /**
+     * Returns the error for a hook that the group does not have, or has for the other transition.
+     *
+     * @param hasOtherHook whether the group has another hook for the required transition
+     */
+    public static RollcallException wrongHook(String message, boolean hasOtherHook) {
+        return new RollcallException(ExitCode.CONFIG, message, new WrongHook(hasOtherHook));
     }
 
     /** Returns true for the errors of {@link #wrongHook}. */
     public static boolean isWrongHook(RollcallException error) {
         return error.getCause() instanceof WrongHook;
+    }
+
+    /** Returns true if the error shows that the group has no hook at all for the required transition. */
+    public static boolean isGroupWithoutHook(RollcallException error) {
+        return error.getCause() instanceof WrongHook wrong && !wrong.hasOtherHook;
     }
 
     /** Returns true if the request was authorized and matched no waiting action. AWS has no separate error code for this. */
