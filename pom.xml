@@ -42,7 +42,9 @@
     <jetcd.version>0.8.7</jetcd.version>
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.21.Final</netty.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
+    <guava.version>33.7.2-jre</guava.version>
+    <vertx.version>5.1.10</vertx.version>
   </properties>
 
   <dependencyManagement>
@@ -328,7 +330,7 @@
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
       </dependency>
-      <!-- jetcd, gRPC and docker-java request releases of netty and Jackson that have security advisories. -->
+      <!-- jetcd, gRPC and docker-java request releases of netty, Jackson, Guava and Vert.x that have security advisories. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -342,6 +344,16 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

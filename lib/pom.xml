@@ -46,7 +46,6 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-      <version>33.6.0-jre</version>
       <optional>true</optional>
     </dependency>
     <dependency>
