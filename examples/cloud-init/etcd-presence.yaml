@@ -11,8 +11,11 @@ write_files:
     permissions: '0755'
     content: |
       #!/bin/sh -e
+      address=$(hostname -I | cut -d' ' -f1)
+      # In an IPv6-only subnet, the first address is link-local. Other hosts need the IPv6 address.
+      case $address in 169.254.*) address=$(hostname -I | tr ' ' '\n' | grep -m 1 : || echo "$address") ;; esac
       cat > /etc/default/etcd-presence <<END
-      PRESENCE=--all --prefix $(hostname -s) --host-ip $(hostname -I | cut -d' ' -f1)
+      PRESENCE=--all --prefix $(hostname -s) --host-ip $address
       ETCDCTL_ENDPOINTS=http://etcd.example.com:2379
       END
       url=https://rollcall.example.com digest=INSTALLER_SHA256 installer=$url/INSTALLER_FILE
