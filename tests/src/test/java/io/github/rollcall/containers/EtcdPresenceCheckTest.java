@@ -77,6 +77,17 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
     }
 
     @Test
+    void aLinkLocalHostAddressIsAWarningEvenIfNothingIsAnnounced() {
+        CheckReport linkLocal = CheckReport.of(check("--host-ip", "169.254.3.4").run());
+        CheckReport loopback = CheckReport.of(check("--host-ip", "127.0.0.1").run());
+
+        assertThat(linkLocal.exit()).as("%s", linkLocal).isZero();
+        assertThat(linkLocal.row("host address").result()).isEqualTo("warning");
+        assertThat(linkLocal.row("host address").detail()).contains("other hosts cannot reach 169.254.3.4");
+        assertThat(loopback.row("host address").result()).isEqualTo("ok");
+    }
+
+    @Test
     void etcdIsCheckedEvenIfDockerIsDown() {
         CheckReport report = CheckReport.of(
                 check("--docker-host", "unix://" + folder.resolve("sock")).run());

@@ -28,9 +28,10 @@ public final class HostAddressCheck {
                             "without --host-ip, the keys hold the address of Docker's bridge, which only this host reaches");
         }
         String address = host.address().get();
-        if (isForOtherHosts && (Bindings.isLoopback(address) || Bindings.isLinkLocal(address))) {
+        if (Bindings.isLinkLocal(address) || (isForOtherHosts && Bindings.isLoopback(address))) {
             return Finding.warning(
-                    "other hosts cannot reach " + address, "set --host-ip to the instance's private address");
+                    "other hosts cannot reach " + address,
+                    "set --host-ip to the instance's private address, or to its IPv6 address in an IPv6-only subnet");
         }
         if (host.primaryAddresses().contains(address)) {
             return Finding.ok(address + " is the instance's private address");
