@@ -1,7 +1,7 @@
 #cloud-config
 # An instance of an Auto Scaling group, with an hourly job that runs at most once, on one instance of the group. A systemd
 # timer starts the job, so the system needs no cron. Replace BUCKET and PREFIX with a place for the job's state in S3.
-# The instance's role needs clustercron-asg.json and clustercron-s3.json of examples/iam.
+# The instance's role needs the policies examples/iam/clustercron-asg.json and examples/iam/clustercron-s3.json.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:

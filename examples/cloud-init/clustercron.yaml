@@ -1,6 +1,7 @@
 #cloud-config
 # An instance behind the load balancer "web", with an hourly job that runs at most once, on one healthy instance.
-# The instance's role needs examples/iam/clustercron.json. The clocks must be synchronized; most images include chrony.
+# The instance's role needs the policy examples/iam/clustercron.json.
+# The clocks must be synchronized; most images include chrony.
 # Replace etcd.example.com with a DNS name that resolves to all members of your etcd cluster.
 # On Amazon Linux 2023 this installs cronie, which is deprecated there. clustercron-timer.yaml needs no cron.
 # Use the copy in a release or publication, which has the URL and the installer's digest.

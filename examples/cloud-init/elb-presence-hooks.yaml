@@ -1,6 +1,7 @@
 #cloud-config
 # Runs nginx, keeps the instance in the target group "web" and completes the lifecycle hooks "ready" and "drain".
-# examples/terraform/web creates such a group. Its role needs elb-presence.json and lifecycle-hooks.json of examples/iam.
+# The instance's role needs the policies examples/iam/elb-presence.json and examples/iam/lifecycle-hooks.json.
+# In Rollcall's repository, examples/terraform/web creates such a group.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:

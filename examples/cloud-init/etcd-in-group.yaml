@@ -1,7 +1,8 @@
 #cloud-config
 # Makes an instance of an Auto Scaling group a member of the group's etcd cluster.
-# The instance role needs etcd-aws-cluster.json, etcd-backups.json and lifecycle-hooks.json from examples/iam. The security
-# group must allow ports 2379 and 2380 between the instances. examples/terraform and examples/cloudformation set all of this up.
+# The instance's role needs the policies examples/iam/etcd-aws-cluster.json, examples/iam/etcd-backups.json and
+# examples/iam/lifecycle-hooks.json. The security group must allow ports 2379 and 2380 between the instances.
+# In Rollcall's repository, examples/terraform and examples/cloudformation set all of this up.
 # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 and later. On Amazon Linux, etcd comes from
 # the SPAL repository, which that version introduced.
 # Use the copy in a release or publication, which has the URL and the installer's digest.

@@ -1,6 +1,7 @@
 #cloud-config
-# An instance that synchronizes load balancers with the keys in etcd. Run two or three of them. The instance role needs
-# examples/iam/lbmanager-elb.json, lbmanager-alb.json or lbmanager-route53.json for each type of key that you use.
+# An instance that synchronizes load balancers with the keys in etcd. Run two or three of them. The instance's role needs
+# a policy for each type of key that you use: examples/iam/lbmanager-elb.json, examples/iam/lbmanager-alb.json or
+# examples/iam/lbmanager-route53.json.
 # Replace etcd.example.com with a DNS name that resolves to all members of your etcd cluster.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
 # Use the copy in a release or publication, which has the URL and the installer's digest.

@@ -164,7 +164,7 @@ final class PublishedFiles {
 
     /** Adds the installer of the bundles, and the recipes that use it. */
     void addInstallerAndRecipes() throws IOException {
-        Recipes recipes = new Recipes(checkout, InstallerScript.publish(folder, url, version), url);
+        Recipes recipes = new Recipes(checkout, InstallerScript.publish(folder, url, version), url, "iam/");
         for (String kind : Recipes.KINDS) {
             for (Map.Entry<String, String> recipe : recipes.of(kind).entrySet()) {
                 Folders.write(folder.resolve(kind).resolve(recipe.getKey()), recipe.getValue());

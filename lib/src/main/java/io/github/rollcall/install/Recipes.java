@@ -14,16 +14,23 @@ import org.jspecify.annotations.NullMarked;
  * The examples that are published with an installer: user data, CloudFormation templates and IAM policies.
  *
  * @param catalog the address of the JBang catalog, which a release keeps apart from its installer
+ * @param policyPrefix the text before the file name of a published IAM policy
  */
 @NullMarked
-record Recipes(Path checkout, InstallerScript installer, PublicationUrl catalog) {
+record Recipes(Path checkout, InstallerScript installer, PublicationUrl catalog, String policyPrefix) {
     /** The folders below {@code examples} that are published. */
     static final List<String> KINDS = List.of("cloud-init", "cloudformation", "iam");
 
     /** In a cloud-init file, this line stands for the text of a script. */
     private static final Pattern PASTE = Pattern.compile("(?m)^( +)@(scripts/\\w+\\.java)@\\n");
 
-    /** Returns the recipes of one kind by file name, with the addresses, the installer's digest and any pasted script filled in. */
+    /** This comment line is true only in a checkout. */
+    private static final String CHECKOUT_NOTE = "(?m)^ *# Use the copy in a release .*\\n";
+
+    /**
+     * Returns the recipes of one kind by file name. The addresses, the installer's digest, the names of the policies and any pasted
+     * script are filled in.
+     */
     Map<String, String> of(String kind) throws IOException {
         Path examples = checkout.resolve("examples").resolve(kind);
         Map<String, String> recipes = new TreeMap<>();
@@ -34,7 +41,9 @@ record Recipes(Path checkout, InstallerScript installer, PublicationUrl catalog)
     }
 
     private String fill(String example) throws IOException {
-        String recipe = example.replace("VERSION", installer.version())
+        String recipe = example.replaceAll(CHECKOUT_NOTE, "")
+                .replace("examples/iam/", policyPrefix)
+                .replace("VERSION", installer.version())
                 .replace("INSTALLER_SHA256", installer.digest())
                 .replace("INSTALLER_FILE", installer.pathInUserData())
                 .replace("https://rollcall.example.com", installer.url().word())

@@ -24,7 +24,7 @@ final class ReleaseFiles {
                     ExitCode.CONFIG,
                     folder + " has no bundle of version " + version + "; create the bundles with install --bundle");
         }
-        Recipes recipes = new Recipes(checkout, InstallerScript.release(folder, url, version), catalog);
+        Recipes recipes = new Recipes(checkout, InstallerScript.release(folder, url, version), catalog, "iam-");
         for (String kind : Recipes.KINDS) {
             // User data is the usual download, so it has the short names.
             String prefix = kind.equals("cloud-init") ? "" : kind + "-";

@@ -260,6 +260,10 @@ class PublisherTest {
                 .allSatisfy(file -> assertThat(files.get(file))
                         .hasSizeLessThan(16 * 1024)
                         .doesNotContain("rollcall.example.com", "VERSION", "INSTALLER_SHA256"));
+        assertThat(files.get("cloud-init/elb-presence.yaml"))
+                .contains(" iam/elb-presence.json")
+                .doesNotContain("Use the copy in a release");
+        assertThat(files).containsKey("iam/elb-presence.json");
         assertThat(files.get("cloud-init/clustercron-paste.yaml").replaceAll("(?m)^ {6}", ""))
                 .as("the script is in it whole")
                 .contains(files.get("scripts/ClusterCron.java"));

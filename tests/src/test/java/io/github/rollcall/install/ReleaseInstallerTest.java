@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,6 +117,18 @@ class ReleaseInstallerTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(69);
         assertThat(run.err()).contains("cannot download " + web.url() + "/" + installer);
+    }
+
+    @ParameterizedTest
+    @MethodSource("recipes")
+    void commentsNameThePoliciesAsFilesOfTheRelease(String recipe) throws IOException {
+        String text = Files.readString(release.resolve(recipe));
+
+        assertThat(text).doesNotContain("Use the copy in a release", "examples/iam");
+        assertThat(Pattern.compile("(?m)^ *# .*").matcher(text).results())
+                .flatMap(comment -> List.of(comment.group().split("[.,]?( |$)")))
+                .filteredOn(word -> word.endsWith(".json"))
+                .allSatisfy(policy -> assertThat(release.resolve(policy)).exists());
     }
 
     @Test
