@@ -14,12 +14,9 @@ import io.github.rollcall.clustercron.internal.election.CacheSettings;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
-import io.github.rollcall.clustercron.internal.stores.EtcdStoreChecks;
-import io.github.rollcall.clustercron.internal.stores.S3StoreChecks;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.etcd.internal.EtcdChecks;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -67,10 +64,7 @@ public final class CronCheck {
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
             if (cron.usesStore()) {
-                storage.s3()
-                        .ifPresentOrElse(
-                                location -> S3StoreChecks.add(list, aws, location, job.plan(slot)),
-                                () -> EtcdStoreChecks.add(list, EtcdChecks.cluster(list, etcd), job.plan(slot)));
+                storage.choice().addChecks(list, etcd, aws, job.plan(slot));
             }
             job.slotLength()
                     .ifPresent(length ->

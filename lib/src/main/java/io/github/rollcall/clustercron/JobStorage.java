@@ -3,14 +3,11 @@ package io.github.rollcall.clustercron;
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
-import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
-import io.github.rollcall.clustercron.internal.stores.S3JobStore;
-import io.github.rollcall.clustercron.internal.stores.S3StoreSettings;
+import io.github.rollcall.clustercron.internal.stores.StoreChoice;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +53,9 @@ public final class JobStorage implements AutoCloseable {
     /** Rejects options that do not fit this store. Every node does this, although only the master opens the store. */
     void checkUseBy(CronOptions job) {
         if (job.usesStore()) {
-            Optional<S3StoreSettings> location = s3();
-            if (location.isPresent() && job.noOverlap) {
-                throw location.get().noLocks();
+            StoreChoice choice = choice();
+            if (job.noOverlap) {
+                choice.requireLocks();
             }
         } else if (isSetByOption()) {
             throw new RollcallException(ExitCode.USAGE, "--store requires --job or --slot");
@@ -72,23 +69,22 @@ public final class JobStorage implements AutoCloseable {
     }
 
     /**
-     * Returns the place in S3, or empty for etcd.
+     * Returns the chosen store. The default is etcd.
      *
      * @throws RollcallException with {@link ExitCode#USAGE} if the option or the variable is malformed
      */
-    Optional<S3StoreSettings> s3() {
-        if (value.equals("etcd") || (value.isEmpty() && !isSetByOption())) {
+    StoreChoice choice() {
+        StoreChoice choice = value.isEmpty() && !isSetByOption()
+                ? new StoreChoice.Etcd()
+                : StoreChoice.parse(isSetByOption() ? "--store" : StoreOptions.VARIABLE, value, options);
+        if (!(choice instanceof StoreChoice.S3)) {
             options.checkUnusedWithout("--store s3://BUCKET/PREFIX");
-            return Optional.empty();
         }
-        return Optional.of(S3StoreSettings.parse(isSetByOption() ? "--store" : StoreOptions.VARIABLE, value, options));
+        return choice;
     }
 
     JobStore open() {
-        Optional<S3StoreSettings> location = s3();
-        return location.isPresent()
-                ? new S3JobStore(aws.get(), location.get(), InstantSource.system())
-                : new EtcdJobStore(etcd());
+        return choice().open(this::etcd, aws, InstantSource.system());
     }
 
     /** Adds a remedy to a failure to reach etcd if no store was chosen, because the jobs may be in S3. */

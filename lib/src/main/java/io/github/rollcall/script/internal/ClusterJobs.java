@@ -21,9 +21,7 @@ import io.github.rollcall.clustercron.internal.jobs.RunRecord;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
-import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
-import io.github.rollcall.clustercron.internal.stores.S3JobStore;
-import io.github.rollcall.clustercron.internal.stores.S3StoreSettings;
+import io.github.rollcall.clustercron.internal.stores.StoreChoice;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.tool.ExitCode;
@@ -168,11 +166,8 @@ public final class ClusterJobs {
 
     /** Checks the name immediately, and connects later. */
     private Supplier<JobStore> store(String name) {
-        if (name.equals("etcd")) {
-            return () -> new EtcdJobStore(etcd.get());
-        }
-        S3StoreSettings settings = S3StoreSettings.parse("the store", name, s3);
-        return () -> new S3JobStore(aws.get(), settings, time);
+        StoreChoice choice = StoreChoice.parse("the store", name, s3);
+        return () -> choice.open(etcd, aws, time);
     }
 
     private static Fleet fleet(String text) {

@@ -23,10 +23,6 @@ public record S3StoreSettings(StoreLayout layout, Encryption encryption, PrefixG
      * @throws RollcallException with {@link ExitCode#USAGE} if the URL or the options are invalid
      */
     public static S3StoreSettings parse(String source, String url, S3Options options) {
-        if (!url.strip().startsWith("s3://")) {
-            // The value is not shown, because a URL of another kind may contain a password.
-            throw S3Location.invalid(source, "expected s3://BUCKET/PREFIX or the word etcd");
-        }
         S3Location location = S3Location.parseLeniently(url, source);
         String prefix = location.prefix();
         if (prefix.codePointCount(0, prefix.length()) > LONGEST_PREFIX + "/".length()) {
