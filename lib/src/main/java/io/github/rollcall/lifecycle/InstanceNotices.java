@@ -2,6 +2,7 @@ package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.lifecycle.internal.NoticePaths;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,7 +31,7 @@ final class InstanceNotices {
 
     /** Returns the document at a path, or nothing if there is none for the instance. */
     Optional<String> read(String path) {
-        if (!path.equals(NoticeRules.path(Reason.SCALE_IN))) {
+        if (!path.equals(NoticePaths.of(Reason.SCALE_IN))) {
             return metadata.read(path);
         }
         if (place == Place.UNKNOWN) {

@@ -1,6 +1,7 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.lifecycle.Presence.Absent;
+import io.github.rollcall.lifecycle.internal.NoticePaths;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
@@ -97,7 +98,7 @@ final class NoticeReader {
 
     private void readTargetState() {
         try {
-            metadata.apply(NoticeRules.path(Reason.SCALE_IN))
+            metadata.apply(NoticePaths.of(Reason.SCALE_IN))
                     .map(NoticeRules::targetState)
                     .ifPresentOrElse(target::found, target::notFound);
         } catch (RollcallException e) {
@@ -109,7 +110,7 @@ final class NoticeReader {
     }
 
     private void readNotice(Reason reason) {
-        Optional<String> document = metadata.apply(NoticeRules.path(reason));
+        Optional<String> document = metadata.apply(NoticePaths.of(reason));
         if (document.isEmpty() && notices.containsKey(reason)) {
             // HTTP 404 ends a notice only if it comes from a working metadata service, which always has an instance ID.
             instanceId(reason);

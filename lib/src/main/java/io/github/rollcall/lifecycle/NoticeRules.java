@@ -8,6 +8,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.github.rollcall.lifecycle.Presence.Absent;
+import io.github.rollcall.lifecycle.internal.NoticePaths;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -44,16 +45,6 @@ final class NoticeRules {
         this.maintenanceLead = maintenanceLead;
     }
 
-    /** Returns the path of a reason's document below {@code /latest/meta-data/}. */
-    static String path(Reason reason) {
-        return switch (reason) {
-            case SPOT -> "spot/instance-action";
-            case SCALE_IN -> "autoscaling/target-lifecycle-state";
-            case MAINTENANCE -> "events/maintenance/scheduled";
-            case REBALANCE -> "events/recommendations/rebalance";
-        };
-    }
-
     /**
      * Returns the presence that one document asks for.
      *
@@ -84,7 +75,8 @@ final class NoticeRules {
     /** Returns the failure for a response that is not what AWS documents. The response itself is not logged. */
     static RollcallException malformed(Reason reason) {
         return new RollcallException(
-                ExitCode.UNAVAILABLE, "the metadata service returned an unexpected response for " + path(reason));
+                ExitCode.UNAVAILABLE,
+                "the metadata service returned an unexpected response for " + NoticePaths.of(reason));
     }
 
     private static Presence spot(JsonObject notice, Instant now) {

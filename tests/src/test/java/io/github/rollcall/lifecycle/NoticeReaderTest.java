@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.lifecycle.Presence.Absent;
+import io.github.rollcall.lifecycle.internal.NoticePaths;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class NoticeReaderTest {
     }
 
     private Presence poll(Reason reason, String document) {
-        documents.put(NoticeRules.path(reason), document);
+        documents.put(NoticePaths.of(reason), document);
         return poll();
     }
 
@@ -73,7 +74,7 @@ class NoticeReaderTest {
         assertThat(poll()).isEqualTo(Presence.PRESENT);
         assertThat(((Absent) poll(reason, NOTICES.get(reason))).reason()).isEqualTo(reason);
         poll();
-        documents.remove(NoticeRules.path(reason));
+        documents.remove(NoticePaths.of(reason));
 
         assertThat(poll()).isEqualTo(Presence.PRESENT);
         assertThat(changes).hasSize(2);
@@ -108,10 +109,10 @@ class NoticeReaderTest {
     void aGarbledResponseNeitherStartsNorEndsANotice(String garbage) {
         for (Reason reason : Reason.values()) {
             assertThat(poll(reason, garbage)).isEqualTo(Presence.PRESENT);
-            assertThat(reader.failure()).hasMessageContaining(NoticeRules.path(reason));
+            assertThat(reader.failure()).hasMessageContaining(NoticePaths.of(reason));
             Presence absent = poll(reason, NOTICES.get(reason));
             assertThat(poll(reason, garbage)).isInstanceOf(Absent.class).isEqualTo(absent);
-            documents.remove(NoticeRules.path(reason));
+            documents.remove(NoticePaths.of(reason));
             poll(Reason.SCALE_IN, "InService");
         }
     }
@@ -132,7 +133,7 @@ class NoticeReaderTest {
     @Test
     void oneNoticeReplacesAnotherWithoutAGap() {
         poll(Reason.SPOT, NOTICES.get(Reason.SPOT));
-        documents.remove(NoticeRules.path(Reason.SPOT));
+        documents.remove(NoticePaths.of(Reason.SPOT));
         poll(Reason.SCALE_IN, "Terminated");
 
         assertThat(changes)
@@ -159,7 +160,7 @@ class NoticeReaderTest {
     @Test
     void aMissingTargetStateKeepsTheLastOne() {
         Presence standby = poll(Reason.SCALE_IN, "Standby");
-        documents.remove(NoticeRules.path(Reason.SCALE_IN));
+        documents.remove(NoticePaths.of(Reason.SCALE_IN));
 
         assertThat(poll()).isInstanceOf(Absent.class).isEqualTo(standby);
         assertThat(poll(Reason.SCALE_IN, "InService")).isEqualTo(Presence.PRESENT);
@@ -270,7 +271,7 @@ class NoticeReaderTest {
 
     @Test
     void aNoticeIsReportedBeforeTheNextRequest() {
-        documents.put(NoticeRules.path(Reason.SPOT), NOTICES.get(Reason.SPOT));
+        documents.put(NoticePaths.of(Reason.SPOT), NOTICES.get(Reason.SPOT));
 
         reader.poll(reading -> isUnreachable = true);
         assertThat(reader.failure()).hasMessage("unreachable");
@@ -311,7 +312,7 @@ class NoticeReaderTest {
             poll(Reason.SCALE_IN, "InService");
         });
         now = now.plus(Duration.ofHours(1));
-        documents.remove(NoticeRules.path(Reason.SCALE_IN));
+        documents.remove(NoticePaths.of(Reason.SCALE_IN));
         String afterwards = InProcess.logOf(() -> {
             poll();
             poll();

@@ -35,7 +35,10 @@ public final class NoticeChecks {
         Fact<String> service =
                 list.find("notices", () -> ownId(metadata), id -> Finding.ok("read for the instance " + id));
         for (Reason reason : reasons) {
-            list.add("notice " + reason, service, id -> describe(reason, metadata.readWithRetries(path(reason))));
+            list.add(
+                    "notice " + reason,
+                    service,
+                    id -> describe(reason, metadata.readWithRetries(NoticePaths.of(reason))));
         }
     }
 
@@ -62,14 +65,5 @@ public final class NoticeChecks {
         return Finding.ok(document.filter(text -> !text.equals("[]"))
                 .map(text -> "can be read, and is " + Printable.quote(text))
                 .orElse("can be read; there is no notice now"));
-    }
-
-    private static String path(Reason reason) {
-        return switch (reason) {
-            case SPOT -> "spot/instance-action";
-            case SCALE_IN -> "autoscaling/target-lifecycle-state";
-            case MAINTENANCE -> "events/maintenance/scheduled";
-            case REBALANCE -> "events/recommendations/rebalance";
-        };
     }
 }

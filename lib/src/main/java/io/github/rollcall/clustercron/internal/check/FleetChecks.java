@@ -11,6 +11,8 @@ import io.github.rollcall.clustercron.internal.election.AutoScalingMembers;
 import io.github.rollcall.clustercron.internal.election.Fleet;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.lifecycle.Reason;
+import io.github.rollcall.lifecycle.internal.NoticePaths;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
@@ -115,7 +117,7 @@ public final class FleetChecks {
         return identity.isInstanceIdGiven()
                 ? Optional.empty()
                 : identity.metadata()
-                        .readWithRetries("autoscaling/target-lifecycle-state")
+                        .readWithRetries(NoticePaths.of(Reason.SCALE_IN))
                         .filter(state -> state.startsWith("Warmed:") || state.equals("Standby"));
     }
 }
