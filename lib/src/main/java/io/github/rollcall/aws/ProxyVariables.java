@@ -55,6 +55,10 @@ public final class ProxyVariables {
         if (proxy == null) {
             return (HttpURLConnection) url.toURL().openConnection();
         }
+        // The port is checked only here, where it is certain that a request uses this proxy.
+        if (proxy.getPort() > HttpUrls.HIGHEST_PORT) {
+            throw notAProxy(url.getScheme());
+        }
         int port = proxy.getPort() > 0 ? proxy.getPort() : 80;
         Proxy http = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.getHost(), port));
         HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection(http);
@@ -96,8 +100,7 @@ public final class ProxyVariables {
 
     /** The proxy for a scheme, or null. A URL, whose host may have an underscore as in Docker's networks, which a URI's may not. */
     URL proxy(String scheme) {
-        String name = scheme + "_proxy";
-        String text = variable(name);
+        String text = variable(scheme + "_proxy");
         if (text.isEmpty()) {
             return null;
         }
@@ -110,9 +113,13 @@ public final class ProxyVariables {
         } catch (IllegalArgumentException | MalformedURLException e) {
             // Reported below, for all ways of being no proxy.
         }
+        throw notAProxy(scheme);
+    }
+
+    private static RollcallException notAProxy(String scheme) {
         // Not its value, which may have a password in it.
-        throw new RollcallException(
-                ExitCode.CONFIG, name.toUpperCase(Locale.ROOT) + " is not a proxy: expected http://HOST:PORT");
+        return new RollcallException(
+                ExitCode.CONFIG, scheme.toUpperCase(Locale.ROOT) + "_PROXY is not a proxy: expected http://HOST:PORT");
     }
 
     /** Whether {@code NO_PROXY} names the URL's host. */

@@ -193,6 +193,24 @@ class AwsClientsTest {
         assertThat(aws.calls(ANY)).isOne();
     }
 
+    @Test
+    void aProxyWithAnInvalidPortFailsOnlyTheCallsThatUseIt() {
+        String proxy = "HTTP_PROXY=http://me:secret@127.0.0.1:80800";
+        ElasticLoadBalancingClient proxied = clients(0, variables(proxy)).client(ElasticLoadBalancingClient.builder());
+
+        RollcallException failure = failure(proxied::describeLoadBalancers);
+
+        assertThat(failure).hasMessage("HTTP_PROXY is not a proxy: expected http://HOST:PORT");
+        assertThat(failure.exit()).isEqualTo(78);
+        for (String unused :
+                new String[] {proxy + " NO_PROXY=" + aws.url().getHost(), proxy.replace("HTTP", "HTTPS")}) {
+            clients(0, variables(unused))
+                    .client(ElasticLoadBalancingClient.builder())
+                    .describeLoadBalancers();
+        }
+        assertThat(aws.calls(READ)).isEqualTo(2);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

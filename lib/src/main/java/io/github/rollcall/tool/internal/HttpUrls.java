@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class HttpUrls {
-    private static final int HIGHEST_PORT = 65_535;
+    public static final int HIGHEST_PORT = 65_535;
 
     private HttpUrls() {}
 
