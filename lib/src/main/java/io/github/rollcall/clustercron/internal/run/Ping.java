@@ -140,19 +140,26 @@ public final class Ping implements RunListener {
                 });
     }
 
+    /** Throws every failure as a {@link RollcallException}, because the background threads report no other exception. */
     private void post(String signal, String body) {
+        try {
+            checkAccepted(send(signal, body));
+        } catch (IOException e) {
+            throw new RollcallException(ExitCode.UNAVAILABLE, reason(e));
+        } catch (RollcallException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new RollcallException(ExitCode.SOFTWARE, "internal error: " + typeAndPlace(e));
+        }
+    }
+
+    private HttpReply send(String signal, String body) throws IOException {
         HttpCall request = HttpCall.post(url.of(signal, run), LONGEST_DELAY, body.getBytes(StandardCharsets.UTF_8))
                 .via(proxies::open)
                 .header("Content-Type", "text/plain; charset=utf-8")
                 .header("User-Agent", "clustercron/" + Tool.version());
         url.authorization().ifPresent(login -> request.header("Authorization", login));
-        HttpReply reply;
-        try {
-            reply = request.sendForStatus(WAIT_FOR_BODY);
-        } catch (IOException e) {
-            throw new RollcallException(ExitCode.UNAVAILABLE, reason(e));
-        }
-        checkAccepted(reply);
+        return request.sendForStatus(WAIT_FOR_BODY);
     }
 
     /** The hosted healthchecks.io also responds with status 200 to a ping that it ignores, and gives the reason in the body. */
@@ -170,6 +177,12 @@ public final class Ping implements RunListener {
         if (body.equals("OK (rate limited)")) {
             throw new RollcallException(ExitCode.UNAVAILABLE, "the service responded with '" + body + "'");
         }
+    }
+
+    /** Describes an exception without its message, which can contain the URL. */
+    private static String typeAndPlace(RuntimeException e) {
+        StackTraceElement[] stack = e.getStackTrace();
+        return e.getClass().getName() + (stack.length == 0 ? "" : " at " + stack[0]);
     }
 
     /** The JDK's messages can contain the URL, so only the type of the exception is used. */

@@ -9,12 +9,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which responses with status 200 count as a delivered ping. Every response after the first one is {@code OK}. */
+/** Tests which responses with status 200 count as a delivered ping, and how other failures are logged. */
 class PingResponseTest {
     enum Framing {
         LENGTH,
@@ -23,6 +26,7 @@ class PingResponseTest {
         UNFINISHED
     }
 
+    /** Every response after the first one is {@code OK}. */
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({
         "OK,                LENGTH,     1,",
@@ -67,5 +71,34 @@ class PingResponseTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void anUnexpectedExceptionIsLoggedWithoutItsMessage() {
+        Map<String, String> failing = new AbstractMap<>() {
+            @Override
+            public Set<Entry<String, String>> entrySet() {
+                throw new IllegalStateException("http://127.0.0.1:9/secret");
+            }
+        };
+
+        assertThat(logOfAPing(failing))
+                .contains("could not report the exit code: internal error: java.lang.IllegalStateException at ")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void aProxyWithAnInvalidPortIsNamed() {
+        assertThat(logOfAPing(Map.of("HTTP_PROXY", "http://127.0.0.1:80800")))
+                .contains("could not report the exit code: HTTP_PROXY is not a proxy");
+    }
+
+    /** Both callers make the ping fail before it connects. */
+    private static String logOfAPing(Map<String, String> environment) {
+        return InProcess.logOf(() -> {
+            try (Ping ping = new Ping(PingUrl.parse("--ping", "http://127.0.0.1:9/secret"), environment)) {
+                ping.finished(new RunResult(0, 1, Duration.ZERO, ""));
+            }
+        });
     }
 }
