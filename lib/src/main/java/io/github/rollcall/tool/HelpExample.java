@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** Wraps a command in the help so that a shell still reads it as one command. */
 @NullMarked
 final class HelpExample {
-    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+");
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)++");
     private static final String CONTINUATION = " \\";
 
     private HelpExample() {}

@@ -55,6 +55,13 @@ class HelpExamplesTest {
     }
 
     @Test
+    void aLongWordStaysOnOneLine() {
+        String word = "x".repeat(20_000);
+
+        assertThat(HelpExample.wrap("tool " + word, 30)).isEqualTo("tool \\\n    " + word + "\n");
+    }
+
+    @Test
     void aLongExampleIsContinuedBetweenItsOptions() {
         assertThat(HelpExample.wrap("  tool --all --name 'a b c d' --second value last", 30))
                 .isEqualTo("  tool --all \\\n      --name 'a b c d' \\\n      --second value last\n");

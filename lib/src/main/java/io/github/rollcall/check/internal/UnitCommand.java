@@ -20,7 +20,10 @@ final class UnitCommand {
 
     /** These commands only test something or set variables, so they may run beside the service. */
     private static final Pattern HARMLESS = Pattern.compile(
-            "}|(\\{\\s+)?((\\[|test|type|command -v|set|export|unset|cd)\\s.*|(\\w+=([^\\s'\"]|'[^']*'|\"[^\"]*\")*\\s*)*)",
+            "}|(\\{\\s+)?((\\[|test|type|command -v|set|export|unset|cd)\\s.*|"
+                    // The repetitions are possessive, because a group that can backtrack needs stack space for each
+                    // match.
+                    + "(?:\\w++=(?:[^\\s'\"]++|'[^']*+'|\"[^\"]*+\")*+\\s*+)*+)",
             Pattern.DOTALL);
 
     private static final Pattern SIDE_EFFECT = Pattern.compile("[`<>]|\\$\\(");

@@ -70,6 +70,17 @@ class UnitCommandTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"x", "\"x\"", " B=x", "B="})
+    void aLongAssignmentIsJudgedLikeAShortOne(String part) {
+        String assignment = "A=" + part.repeat(20_000);
+
+        assertThat(checks(unit("ExecStart=/bin/sh -c '" + assignment + "; /bin/tool'"), "tool"))
+                .hasSize(1);
+        assertThatThrownBy(() -> checks(unit("ExecStart=/bin/sh -c '" + assignment + " other; /bin/tool'"), "tool"))
+                .hasMessageContaining("does not support");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "/bin/sh -c 'rm -r /data; /bin/tool'",

@@ -17,7 +17,7 @@ public final class BalancerName {
 
     /** The optional region is part of the names in lbmanager's keys. */
     private static final Pattern FORM =
-            Pattern.compile("(?i)\\s*(elb|tg|alb|nlb)\\s*/(?:([a-z]+(?:-[a-z]+)+-\\d+)/)?(.*\\S.*)");
+            Pattern.compile("(?i)\\s*(elb|tg|alb|nlb)\\s*/(?:([a-z]+(?:-[a-z]++)++-\\d+)/)?(.*\\S.*)");
 
     private BalancerName() {}
 
