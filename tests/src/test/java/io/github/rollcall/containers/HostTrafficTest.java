@@ -185,4 +185,13 @@ class HostTrafficTest {
         assertThat(run.exitCode()).isEqualTo(isConfirmed ? ExitCode.OK : ExitCode.TEMPORARY);
         assertThat(closings).isOne();
     }
+
+    @ParameterizedTest
+    @CsvSource({"0, true, 0", "69, true, 69", "0, false, 75", "69, false, 75", "77, false, 77"})
+    void keysThatCannotBeDeletedRaiseTheExitCodeButNeverLowerIt(int departureCode, boolean isConfirmed, int expected) {
+        start("--leave-on spot");
+        isInSync = isConfirmed;
+
+        assertThat(traffic.stop(departureCode)).isEqualTo(expected);
+    }
 }

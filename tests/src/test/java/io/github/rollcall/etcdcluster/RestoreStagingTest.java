@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -42,6 +43,25 @@ class RestoreStagingTest {
 
         assertRestored();
         assertThat(data.toFile().list()).containsExactly("member");
+    }
+
+    @Test
+    void aCommittedRestoreWhoseRenameFailsIsKeptForTheNextStart() throws IOException {
+        Path obstacle;
+        try (RestoreStaging area = RestoreStaging.open(data, wal)) {
+            fill(area.dataDir(), area.walDir().orElseThrow());
+            // The old folder cannot be moved aside, because a file has its new name.
+            Files.createDirectories(data.resolve("member/snap"));
+            Path attempt = area.dataDir().getParent();
+            obstacle = Files.createFile(data.resolve("member.before-" + attempt.getFileName()));
+
+            assertThatThrownBy(area::commit).isInstanceOf(FileSystemException.class);
+        }
+        Files.delete(obstacle);
+
+        RestoreStaging.recover(data, wal);
+
+        assertRestored();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests when an instance that is being terminated is released. */
 class TerminationPlanTest implements TerminationPlan.Actions {
@@ -115,6 +116,22 @@ class TerminationPlanTest implements TerminationPlan.Actions {
         assertThat(log).containsOnlyOnce("Recover from a lost quorum");
         assertThat(backups == 1).isEqualTo(result.isFinished());
         assertThat(isReleasedAt(3600)).isTrue();
+    }
+
+    /** The first backup may lack the last writes, so it does not replace the final one. */
+    @ParameterizedTest
+    @EnumSource(names = "DONE", mode = EnumSource.Mode.EXCLUDE)
+    void theSoleSurvivorIsHeldUntilItsFinalBackupIsVerified(Saved result) {
+        attempt = Attempt.FAILED;
+        assertThat(isReleasedAt(0)).isFalse();
+        quorum = Quorum.LOST;
+        saved = result;
+
+        assertThat(isReleasedAt(15)).isFalse();
+        assertThat(backups).isEqualTo(2);
+
+        saved = Saved.DONE;
+        assertThat(isReleasedAt(30)).isTrue();
     }
 
     /** A cluster that grows from one member to two has no quorum until the second one has started. */
