@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -162,7 +163,7 @@ class MasterElectionTest {
     @Test
     void theHashIsTheSameInEveryVersionAndWhateverTheOrder() {
         List<MemberHealth> shuffled = new ArrayList<>(TEN);
-        Collections.shuffle(shuffled);
+        Collections.shuffle(shuffled, new Random(1));
 
         assertThat(List.of(master(shuffled, "backup"), master(shuffled, "report"), master(shuffled, "Prüfung")))
                 .containsExactly("i-08", "i-06", "i-00");

@@ -21,8 +21,8 @@ class ActivationTest {
     private final ManualScheduler time = new ManualScheduler();
 
     /** There are no keys, so the loop needs neither a reconciler nor AWS. */
-    private final ReconcileLoop loop =
-            new ReconcileLoop(new KeyIndex("/p"), null, null, new ChangeHistory(), 1, time, () -> Instant.EPOCH);
+    private final ReconcileLoop loop = new ReconcileLoop(
+            new KeyIndex("/p"), null, null, new ChangeHistory(), 1, time, () -> Instant.EPOCH, new SeededBackoff());
 
     private final Queue<Runnable> awaitingKeys = new ArrayDeque<>();
     private Runnable whileLoading = () -> {};

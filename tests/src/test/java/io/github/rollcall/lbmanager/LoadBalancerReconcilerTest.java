@@ -197,7 +197,8 @@ class LoadBalancerReconcilerTest {
 
     /** A loop that has registered these. */
     private ReconcileLoop loop(String... ids) {
-        ReconcileLoop loop = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        ReconcileLoop loop =
+                new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock, new SeededBackoff());
         loop.resume(Map.of());
         put("multiple", ids);
         wake(loop);
@@ -735,7 +736,8 @@ class LoadBalancerReconcilerTest {
         aws.shown = Set::of;
         delete("i-1");
 
-        ReconcileLoop next = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        ReconcileLoop next =
+                new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock, new SeededBackoff());
         next.resume(store.managed());
         time.pass(Duration.ofSeconds(4));
         assertThat(next.whenSettled()).as("--once waits too").isNotDone();
@@ -951,7 +953,8 @@ class LoadBalancerReconcilerTest {
         policy = ChangeRules.Policy.OWNED;
         loop("i-1", "i-2").pause();
         delete("i-1");
-        ReconcileLoop next = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        ReconcileLoop next =
+                new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock, new SeededBackoff());
 
         next.resume(store.managed());
         time.runAll();
@@ -969,7 +972,8 @@ class LoadBalancerReconcilerTest {
         for (String key : List.of(api + "/multiple/i-1", api + "/multiple/i-2:81")) {
             keys.apply(Map.of(path + "/" + key, store.put(key)));
         }
-        ReconcileLoop loop = new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock);
+        ReconcileLoop loop =
+                new ReconcileLoop(keys, reconciler(), id -> aws, history, 1, time, clock, new SeededBackoff());
         loop.resume(Map.of());
 
         loop.keysChanged(Set.of(api));

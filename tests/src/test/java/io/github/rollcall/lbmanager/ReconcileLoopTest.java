@@ -49,7 +49,8 @@ class ReconcileLoopTest {
             history,
             1,
             time,
-            clock);
+            clock,
+            new SeededBackoff());
     private final ManagerStatus status =
             new ManagerStatus(loop, keys, new HealthOnDemand(id -> aws, Duration.ofMinutes(1), time, clock), history);
     private int healthCalls;
