@@ -148,6 +148,9 @@ public final class Rollcall implements AutoCloseable {
      * Registers members, and waits until those that were healthy are in service. Members that were draining stay out, unless a
      * script took them out. So do members that somebody else had deregistered before this run's {@code takeOut}.
      *
+     * <p>If the list is the unchanged result of {@link #registrations}, every member that was in service when it was listed is
+     * registered, unless another script took it out before this run's {@code takeOut}.
+     *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
     public void putBack(List<Registration> members, Duration timeout) {

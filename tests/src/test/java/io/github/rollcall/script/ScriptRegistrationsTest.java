@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -588,6 +589,77 @@ class ScriptRegistrationsTest {
         assertThat(api.state("i-2")).isEqualTo(State.ABSENT);
         assertEnds(world.run(rc -> rc.putBack("i-2", TIMEOUT)), 0);
         assertThat(api.state("i-2")).isEqualTo(State.HEALTHY);
+    }
+
+    /** Searches for the second instance, lets somebody else make a change, and calls {@code takeOut} and {@code putBack}. */
+    private Result upgradeSecondAfter(Runnable change, UnaryOperator<List<Registration>> passed) {
+        List<Registration> found = passed.apply(world.open().registrations("i-2", ""));
+        change.run();
+        return world.run(rc -> {
+            rc.takeOut(found, TIMEOUT);
+            rc.putBack(found, TIMEOUT);
+        });
+    }
+
+    private void drainSecondWithAnotherScript() {
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)), 0);
+    }
+
+    @Test
+    void aPutBackOfASearchUndoesTheDeregistrationOfAStopScript() {
+        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), found -> found), 0);
+
+        assertThat(api.state(SECOND)).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aPutBackOfASearchIgnoresARecordFromBeforeTheMemberLastServed() {
+        drainSecondWithAnotherScript();
+        api.register(SECOND);
+        world.simulation.sleep(TIMEOUT);
+
+        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), found -> found), 0);
+
+        assertThat(api.state(SECOND)).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aPutBackOfASearchDoesNotUndoTheTakeOutOfAnotherScript() {
+        assertEnds(upgradeSecondAfter(this::drainSecondWithAnotherScript, found -> found), 0, "stays out");
+
+        assertThat(api.state(SECOND)).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aPutBackOfASearchDoesNotUndoTheRemovalOfAnUnhealthyMember() {
+        api.failHealthChecks("i-2");
+
+        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), found -> found), 0, "stays out");
+
+        assertThat(api.state(SECOND)).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aPutBackOfACopyOfASearchDoesNotUndoARemoval() {
+        assertEnds(upgradeSecondAfter(() -> api.deregister(SECOND), List::copyOf), 0, "stays out");
+
+        assertThat(api.state(SECOND)).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aPutBackOfASearchRegistersAMemberThatWhileOutLeftOut() {
+        List<Registration> found = world.open().registrations("i-2", "");
+        api.deregister(SECOND);
+
+        Result run = world.run(rc -> {
+            rc.whileOut(found, TIMEOUT, () -> {});
+            seen.add(api.state(SECOND));
+            rc.putBack(found, TIMEOUT);
+        });
+
+        assertEnds(run, 0);
+        assertThat(seen).containsExactly(State.ABSENT);
+        assertThat(api.state(SECOND)).isEqualTo(State.HEALTHY);
     }
 
     @Test

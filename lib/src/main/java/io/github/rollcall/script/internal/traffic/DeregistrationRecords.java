@@ -8,6 +8,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,11 @@ final class DeregistrationRecords {
 
     boolean wasNotTakenOut(String key) {
         return notTakenOut.contains(key);
+    }
+
+    /** Returns true if a member that was in service at the given time had been registered again since this record. */
+    static boolean isSuperseded(Deregistration record, Instant inServiceAt) {
+        return record.since().plus(SETTLED).isBefore(inServiceAt);
     }
 
     /** Returns true if the record is from {@code whileOut}, or from a {@code takeOut} of this script that is not final. */

@@ -53,11 +53,11 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
             }
         });
         Map<String, ChangedMember> targets = new LinkedHashMap<>();
-        Optional<Owner> owner = members instanceof SearchResult found ? Optional.of(found.owner()) : Optional.empty();
+        Optional<SearchResult> search = members instanceof SearchResult found ? Optional.of(found) : Optional.empty();
         for (Registration member : members) {
             Place place = places.get(member.balancer());
             if (place != null) {
-                ChangedMember target = target(place, member, owner, call);
+                ChangedMember target = target(place, member, search, call);
                 targets.putIfAbsent(target.deregistration().key(), target);
             }
         }
@@ -81,7 +81,7 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
                 current.isPresent() ? Origin.LEFT_OUT : Origin.LEAVING);
     }
 
-    private ChangedMember target(Place place, Registration given, Optional<Owner> owner, Call call) {
+    private ChangedMember target(Place place, Registration given, Optional<SearchResult> search, Call call) {
         Member member = place.member(given.id(), given.port());
         String key = Deregistration.key(place.key(), member);
         Optional<Deregistration> recorded = records.find(key).filter(record -> mayContinue(record, given, call));
@@ -89,7 +89,9 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
                 place.name(),
                 place.key(),
                 member,
-                owner.or(() -> recorded.map(Deregistration::owner)).orElseGet(() -> new Owner(member.id(), "")),
+                search.map(SearchResult::owner)
+                        .or(() -> recorded.map(Deregistration::owner))
+                        .orElseGet(() -> new Owner(member.id(), "")),
                 call.intent(),
                 given.isHealthy() || recorded.filter(Deregistration::wasHealthy).isPresent(),
                 recorded.filter(Deregistration::isDrained).isPresent(),
@@ -97,7 +99,7 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
                 recorded.map(Deregistration::since).orElse(Instant.EPOCH),
                 "",
                 recorded.map(Deregistration::job).orElse(""));
-        return new ChangedMember(place, record, origin(given, key, recorded, call));
+        return new ChangedMember(place, record, origin(given, key, recorded, search, call));
     }
 
     /** A roll must not undo the {@code takeOut} of another script, such as drain-node. */
@@ -109,9 +111,17 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
         };
     }
 
-    private Origin origin(Registration given, String key, Optional<Deregistration> recorded, Call call) {
+    private Origin origin(
+            Registration given,
+            String key,
+            Optional<Deregistration> recorded,
+            Optional<SearchResult> search,
+            Call call) {
         boolean isOut = ChangedMember.isOut(given.state());
-        if (call == Call.PUT_BACK && records.wasNotTakenOut(key) && !isNamed(given)) {
+        if (call == Call.PUT_BACK
+                && records.wasNotTakenOut(key)
+                && !isNamed(given)
+                && search.filter(found -> isWantedBack(given, recorded, found)).isEmpty()) {
             return Origin.LEAVING;
         }
         if (recorded.isPresent()) {
@@ -122,6 +132,15 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
         }
         boolean isLeaving = call == Call.PUT_BACK ? given.state() == State.DRAINING : isOut;
         return isLeaving ? Origin.LEAVING : Origin.UNRECORDED;
+    }
+
+    /**
+     * Returns true if {@code putBack} registers a member of a search that somebody else has deregistered. That is usually the
+     * instance's own stop script. If another script has recorded the member, that script decides when it returns.
+     */
+    private static boolean isWantedBack(Registration given, Optional<Deregistration> recorded, SearchResult search) {
+        return given.isHealthy()
+                && recorded.stream().allMatch(record -> DeregistrationRecords.isSuperseded(record, search.time()));
     }
 
     /** Returns true for a result of {@code Registration.of}. A member that AWS has listed always has a reason. */

@@ -15,6 +15,7 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Retry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -138,12 +139,14 @@ public final class ScriptRegistrations {
 
     /** An instance that is registered without a record has been in service since {@code takeOut}, which was then final. */
     private SearchResult search(Owner owner, Retry retry) {
+        Instant start = clock.time().instant();
         List<Row> rows = balancers.search(owner, retry);
         List<Deregistration> recorded = records.of(owner, rows);
         Set<String> keys = recorded.stream().map(Deregistration::key).collect(Collectors.toSet());
         boolean hasServed = rows.stream().anyMatch(row -> row.health().mayBeRegistered() && !keys.contains(row.key()));
         return new SearchResult(
                 owner,
+                start,
                 rows.stream().map(ScriptRegistrations::registration).toList(),
                 recorded.stream()
                         .filter(record -> record.isTemporary() || !hasServed)
