@@ -235,7 +235,7 @@ public final class Rollcall implements AutoCloseable {
      * @param fleet as in {@link #master}
      * @param slot the length of a slot; slots are aligned in UTC
      * @return true if the block ran, and false if it is not this node's turn
-     * @throws RollcallException with 75 instead of returning false, if the job has left a member out of service on this host
+     * @throws RollcallException with 75 instead of returning false, if an earlier run of the job has left this host out of service
      */
     public boolean onMaster(String fleet, String job, Duration slot, Block block) {
         boolean hasRun = jobs().runOnce(
@@ -245,7 +245,7 @@ public final class Rollcall implements AutoCloseable {
                         slot,
                         () -> ScriptRegistrations.inJob(job, unchecked(block)));
         if (!hasRun) {
-            clients.registrations().checkLeftOutBy(job, self());
+            clients.registrations().checkLeftOutBy(job, options.identity().instance());
         }
         return hasRun;
     }

@@ -4,6 +4,7 @@ import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.aws.internal.InstanceAddresses;
+import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -749,33 +750,56 @@ class ScriptRegistrationsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aJobThatLeftAMemberOutFailsUntilTheMemberIsBack(boolean isTakeOut) {
+    void aJobThatLeftThisHostOutFailsUntilTheHostIsBack(boolean isTakeOut) {
         Runnable patch = () -> {
             throw new RollcallException(3, "no disk");
         };
         ScriptRegistrations.inJob("patch", () -> assertEnds(isTakeOut ? loop(patch) : failToPatch(), 3));
 
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", "i-2")), 75, "tg/api i-1:8080", REMEDY);
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("report", "i-1")), 0, "warning: a script left", REMEDY);
-        assertThat(world.run(rc -> rc.checkLeftOutBy("report", "i-2"))).isEqualTo(new Result(0, ""));
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1"))), 75, "tg/api i-1:8080", REMEDY);
+        assertEnds(
+                world.run(rc -> rc.checkLeftOutBy("patch", host("i-2"))),
+                0,
+                "warning: an earlier run of the job",
+                REMEDY);
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("report", host("i-1"))), 0, "warning: a script left", REMEDY);
+        assertThat(world.run(rc -> rc.checkLeftOutBy("report", host("i-2")))).isEqualTo(new Result(0, ""));
         aws.deny("DescribeTargetHealth");
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", "i-1")), 75, REMEDY);
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1"))), 75, REMEDY);
 
         aws.heal();
         api.register(FIRST);
         world.simulation.sleep(TIMEOUT);
 
-        assertThat(world.run(rc -> rc.checkLeftOutBy("patch", "i-1"))).isEqualTo(new Result(0, ""));
+        assertThat(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1")))).isEqualTo(new Result(0, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.1, 75", "2001:db8::1, 75", "10.0.0.2, 0"})
+    void aJobFailsOnlyIfTheAddressThatItLeftOutBelongsToThisHost(String address, int exit) {
+        aws.ipTargetGroup("pods").with(address, "10.0.0.9");
+        InstanceIdentity self = new InstanceIdentity("i-1", "10.0.0.1", null, "2001:db8::1");
+        ScriptRegistrations.inJob(
+                "patch",
+                () -> world.run(rc -> rc.whileOut(address, TIMEOUT, () -> {
+                    throw new SimulatedScripts.Kill();
+                })));
+
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", self)), exit, "rc.putBack(\"" + address + "\")");
+    }
+
+    private static InstanceIdentity host(String id) {
+        return new InstanceIdentity(id, null, null, null);
     }
 
     @Test
     void aJobDoesNotFailForAFinalTakeOutOrADeletedLoadBalancer() {
         ScriptRegistrations.inJob("retire", () -> world.run(rc -> rc.takeOut(rc.registrations("i-2", ""), TIMEOUT)));
         ScriptRegistrations.inJob("patch", this::failToPatch);
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("retire", "i-2")), 0);
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("retire", host("i-2"))), 0);
 
         aws.delete(api);
 
-        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", "i-1")), 0);
+        assertEnds(world.run(rc -> rc.checkLeftOutBy("patch", host("i-1"))), 0);
     }
 }

@@ -2,6 +2,7 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.internal.traffic.Balancers.Row;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -255,22 +257,27 @@ public final class ScriptRegistrations {
     }
 
     /**
-     * Fails if an earlier run of a job has left a member out. It only warns if another script has left this instance out. It makes
-     * no request unless such a record exists.
-     *
-     * @param self the ID of this instance
+     * Fails if an earlier run of a job has left this host out, because the host then cannot become the master and finish that job.
+     * It only warns if the job has left another host out, or if another script has left this host out. It reads a load balancer only
+     * if such a record exists.
      */
-    public void checkLeftOutBy(String job, String self) {
+    public void checkLeftOutBy(String job, InstanceIdentity self) {
         List<String> problems = new ArrayList<>();
         for (Deregistration record : records.overdue()) {
             boolean isOfJob = record.job().equals(job);
-            if ((isOfJob || record.belongsTo(new Owner(self, ""))) && isStillOut(record)) {
-                if (isOfJob) {
-                    problems.add("an earlier run left " + record + " out of service; " + record.remedy());
-                } else {
-                    Log.of(record.balancer())
-                            .warn("a script left this instance out; " + record.remedy(), "member", record.member());
-                }
+            boolean isOfThisHost = Stream.of(self.id(), self.privateIp(), self.ipv6())
+                    .filter(Objects::nonNull)
+                    .anyMatch(name -> record.belongsTo(new Owner(name, "")));
+            if (!(isOfJob || isOfThisHost) || !isStillOut(record)) {
+                continue;
+            }
+            if (isOfJob && isOfThisHost) {
+                problems.add("an earlier run left " + record + " out of service; " + record.remedy());
+            } else {
+                String problem = isOfJob
+                        ? "an earlier run of the job " + job + " left this member out of service; "
+                        : "a script left this instance out; ";
+                Log.of(record.balancer()).warn(problem + record.remedy(), "member", record.member());
             }
         }
         if (!problems.isEmpty()) {
