@@ -14,6 +14,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Retry;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,7 @@ public final class ScriptRegistrations {
 
     private final Balancers balancers;
     private final ScriptClock clock;
+    private final Path state;
     private final ScriptLife life = ScriptLife.current();
     private final DeregistrationRecords records;
     private final MemberLookup lookup;
@@ -50,6 +52,7 @@ public final class ScriptRegistrations {
     public ScriptRegistrations(AwsClients aws, Hosts hosts, ScriptClock clock, Path state) {
         this.balancers = new Balancers(aws, hosts);
         this.clock = clock;
+        this.state = state;
         this.records = new DeregistrationRecords(() -> state.resolve(aws.region()), hosts, clock.time(), life);
         this.lookup = new MemberLookup(balancers, records);
     }
@@ -262,6 +265,9 @@ public final class ScriptRegistrations {
      * if such a record exists.
      */
     public void checkLeftOutBy(String job, InstanceIdentity self) {
+        if (!mayHaveRecords()) {
+            return;
+        }
         List<String> problems = new ArrayList<>();
         for (Deregistration record : records.overdue()) {
             boolean isOfJob = record.job().equals(job);
@@ -283,6 +289,16 @@ public final class ScriptRegistrations {
         if (!problems.isEmpty()) {
             throw new RollcallException(
                     ExitCode.TEMPORARY, "the job " + job + " cannot run here now, and " + String.join("; ", problems));
+        }
+    }
+
+    /** The records are stored by region. A script whose fleet is an ARN needs no region, and cannot take a member out without one. */
+    private boolean mayHaveRecords() {
+        try {
+            return Files.isDirectory(state) && Files.isDirectory(records.folder());
+        } catch (RollcallException noRegion) {
+            LOG.debug("cannot look for members that a script left out: " + noRegion.getMessage());
+            return false;
         }
     }
 
