@@ -9,6 +9,7 @@ on:
 permissions:
   contents: read
 
+# One release runs at a time, because each compares its version with the published versions.
 concurrency: release
 
 jobs:
@@ -24,11 +25,11 @@ jobs:
           - { architecture: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -36,7 +37,7 @@ jobs:
         env:
           MAINTAINER: ${{ vars.PACKAGE_MAINTAINER }}
         run: .github/release bundles
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: bundles-${{ matrix.architecture }}
           path: dist
@@ -55,10 +56,10 @@ jobs:
       contents: read
       packages: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: bundles-${{ matrix.architecture }}
           path: dist
@@ -78,6 +79,7 @@ jobs:
             docker push "$image"
           done
 
+  # Each tag of an image names one version. No tag moves, so a release of a lower version downgrades no image.
   manifests:
     needs: [tests, images]
     strategy:
@@ -102,11 +104,13 @@ jobs:
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
           digest=$(docker buildx imagetools inspect "$image" --format '{{json .Manifest}}' | jq -er .digest)
           printf 'name=%s\ndigest=%s\n' "$name" "$digest" >>"$GITHUB_OUTPUT"
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest@v4
         with:
           subject-name: ${{ steps.manifest.outputs.name }}
           subject-digest: ${{ steps.manifest.outputs.digest }}
           push-to-registry: true
+          # A storage record would need another permission, and a repository that belongs to an organization.
+          create-storage-record: false
 
   publish:
     needs: [tests, bundles]
@@ -117,15 +121,15 @@ jobs:
       id-token: write
     steps:
       # The libraries of earlier releases are built from the history.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "17"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: bundles-*
           merge-multiple: true
@@ -133,7 +137,7 @@ jobs:
       - name: Add the installer, the user data and the policies
         run: .github/release files
       - name: Attest the release files
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest@v4
         with:
           subject-path: dist/*
       - name: Publish the catalog and the release
