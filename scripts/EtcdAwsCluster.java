@@ -256,10 +256,11 @@ class EtcdAwsCluster extends Tool {
 // The reflection properties avoid generating classes at startup.
 // Netty's buffer pools would only cost memory.
 // Netty's flight recorder events would slow down the start.
+// Allowing native access avoids warnings on JDK 24 and later.
 // The heap starts small and is limited, because the default sizes grow with the memory of the host.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms16m -Xmx64m
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
-//RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
+//RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED
 // Only the optimizing compiler uses the processor's SHA and AES instructions, which large backups need.
 // It costs CPU time at startup, so it is held back for everything except the digest and the TLS cipher.
 // Without CompileCommand=quiet, the JVM would print these settings on stdout.

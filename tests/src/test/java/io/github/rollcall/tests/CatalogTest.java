@@ -80,6 +80,18 @@ class CatalogTest {
                 .containsExactly("--release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1");
     }
 
+    /** Otherwise JDK 24 and later print a warning when the tool notifies systemd. */
+    @ParameterizedTest
+    @MethodSource("names")
+    void aScriptThatUsesJnaAllowsNativeAccess(String alias) throws IOException {
+        boolean usesJna = directives(script(alias), "DEPS").contains("net.java.dev.jna:jna");
+        String options = String.join(" ", directives(script(alias), "RUNTIME_OPTIONS"));
+
+        assertThat(!usesJna || options.contains("--enable-native-access=ALL-UNNAMED"))
+                .as("%s uses no JNA or allows native access", alias)
+                .isTrue();
+    }
+
     @Test
     void everyBenchmarkCompiles() throws IOException {
         try (Stream<Path> files = Files.list(ROOT.resolve("tests/bench.d"))) {
