@@ -1,6 +1,7 @@
 package io.github.rollcall.lifecycle;
 
 import io.github.rollcall.lifecycle.HookRules.Action;
+import io.github.rollcall.lifecycle.internal.Recency;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Threads;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class HookDriver {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
-
-    /** If recent reports are required, an older one does not complete the termination hook. */
-    private static final Duration RECENT = Duration.ofSeconds(2);
 
     /** The tool's progress, and the target state and the time at which it was reported. */
     private record Report(Progress progress, TargetState target, long time) {}
@@ -90,7 +88,8 @@ final class HookDriver {
         return requestReport.isPresent()
                 && hook.hook().kind() == Hook.Kind.TERMINATION
                 && hook.pending(state, seen.progress) == Action.COMPLETE
-                && (seen.target != state || wakeup.timeline().since(seen.time).compareTo(RECENT) >= 0);
+                && (seen.target != state
+                        || !Recency.isReportRecent(wakeup.timeline().since(seen.time)));
     }
 
     /** Returns the pause before the next step, which is zero. */

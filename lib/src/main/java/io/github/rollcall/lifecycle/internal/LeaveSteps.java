@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -55,7 +56,7 @@ final class LeaveSteps {
         boolean areFinished = awaitRoutes();
         while (!period.isOver()) {
             if (areFinished && predatesHook()) {
-                exits.stream().filter(RouteExit::predatesHook).forEach(this::start);
+                exitsWhere(RouteDeparture::isInsufficientForHook).forEach(this::start);
                 areFinished = awaitRoutes();
             } else if (linger(areFinished ? period.orUntil(this::predatesHook) : period)) {
                 if (!areFinished || !recheckForHook()) {
@@ -71,14 +72,14 @@ final class LeaveSteps {
     void awaitStop() {
         Polling retries = Polling.ofReads(period.timeline()::random);
         while (!period.isOver()) {
-            boolean isMisconfigured = exits.stream().anyMatch(RouteExit::isMisconfigured);
+            boolean isMisconfigured = isMisconfigured();
             period.await(
                     () -> triggers.isStopping() || triggers.isConfirmationDue(),
                     isMisconfigured ? retries.nextPause() : Timeline.FOREVER);
             if (period.isOver() || (triggers.isStopping() && !triggers.isConfirmationDue())) {
                 return;
             }
-            if (isMisconfigured && recheck(RouteExit::isMisconfigured)) {
+            if (isMisconfigured && recheck(RouteDeparture::isMisconfigured)) {
                 continueSteps();
             } else {
                 confirm();
@@ -99,19 +100,17 @@ final class LeaveSteps {
     }
 
     private boolean recheckForHook() {
-        return triggers.isHeld()
-                && exits.stream().noneMatch(RouteExit::isMisconfigured)
-                && recheck(exit -> exit.isOutdated(period));
+        return triggers.isHeld() && !isMisconfigured() && recheck(state -> state.isOutdated(triggers.now()));
     }
 
     /** Returns true if a route was left again, so that the linger must be repeated. */
-    private boolean recheck(Predicate<RouteExit> which) {
-        List<RouteExit> chosen = exits.stream().filter(which).toList();
+    private boolean recheck(Predicate<RouteDeparture> which) {
+        List<RouteExit> chosen = exitsWhere(which);
         chosen.forEach(exit -> exit.startRecheck(period, this::wakeIfFinished));
         if (!period.await(this::areRoutesFinished, QUICK_RECHECK)) {
             report(Progress.IN_TRANSITION);
         }
-        if (!awaitRoutes() || chosen.stream().noneMatch(RouteExit::hasDrainedAgain)) {
+        if (!awaitRoutes() || chosen.stream().noneMatch(exit -> exit.state().hasDrainedAgain())) {
             return false;
         }
         report(Progress.IN_TRANSITION);
@@ -120,9 +119,8 @@ final class LeaveSteps {
 
     /** Polls a drain again that could not be observed under the notice, because it may have ended before the stop. */
     void reviewAtStop() {
-        List<RouteExit> failing = exits.stream()
-                .filter(exit -> exit.isUnobservedSinceBeforeStop() && exitCode(exit) != ExitCode.OK)
-                .toList();
+        List<RouteExit> failing =
+                exitsWhere(state -> state.isUnobservedSinceBeforeStop() && exitCode(state) != ExitCode.OK);
         if (!failing.isEmpty()) {
             failing.forEach(this::start);
             if (awaitRoutes()) {
@@ -135,11 +133,23 @@ final class LeaveSteps {
 
     /** Returns the highest exit code of all routes. */
     int exitCode() {
-        return exits.stream().mapToInt(this::exitCode).max().orElse(ExitCode.OK);
+        return states().mapToInt(this::exitCode).max().orElse(ExitCode.OK);
     }
 
-    private int exitCode(RouteExit exit) {
-        return limits.policy().exitCode(exit.outcome(), limits.mode());
+    private int exitCode(RouteDeparture state) {
+        return limits.policy().exitCode(state.outcome(), limits.mode());
+    }
+
+    private Stream<RouteDeparture> states() {
+        return exits.stream().map(RouteExit::state);
+    }
+
+    private List<RouteExit> exitsWhere(Predicate<RouteDeparture> condition) {
+        return exits.stream().filter(exit -> condition.test(exit.state())).toList();
+    }
+
+    private boolean isMisconfigured() {
+        return states().anyMatch(RouteDeparture::isMisconfigured);
     }
 
     private void add(Route route) {
@@ -161,7 +171,7 @@ final class LeaveSteps {
     /** The list is read again afterwards, because a route may have added another one just before it finished. */
     private boolean areRoutesFinished() {
         int count = exits.size();
-        return exits.stream().noneMatch(RouteExit::isRunning) && count == exits.size();
+        return states().noneMatch(RouteDeparture::isRunning) && count == exits.size();
     }
 
     /** Returns true if every route has finished. A stopping daemon does not wait for a request that hangs beyond its limits. */
@@ -177,7 +187,7 @@ final class LeaveSteps {
                     limits.retryFor().plus(limits.extension()).plus(drain).plus(GRACE)));
             Duration left = limit.minus(period.since(triggers.orStop(start)));
             if (left.isNegative() || left.isZero()) {
-                exits.stream().filter(RouteExit::isRunning).forEach(RouteExit::logAbandoned);
+                exitsWhere(RouteDeparture::isRunning).forEach(RouteExit::logAbandoned);
                 return false;
             }
             period.await(this::areRoutesFinished, left);
@@ -185,8 +195,9 @@ final class LeaveSteps {
         return !period.isOver();
     }
 
+    /** Returns true if a termination hook depends on a route that must be left again. */
     private boolean predatesHook() {
-        return exits.stream().anyMatch(RouteExit::predatesHook);
+        return triggers.isForHook() && states().anyMatch(RouteDeparture::isInsufficientForHook);
     }
 
     /** Returns false if the linger was interrupted. */
@@ -202,13 +213,13 @@ final class LeaveSteps {
     /** This is the only place in which a tool's departure can complete a hook. */
     private void report() {
         boolean hasHook = triggers.hasTerminationHook();
-        List<LeaveOutcome> outcomes = exits.stream().map(RouteExit::outcome).toList();
+        List<LeaveOutcome> outcomes = states().map(RouteDeparture::outcome).toList();
         boolean isOut = outcomes.stream().allMatch(outcome -> LeavePolicy.isOut(outcome, hasHook))
                 && (!hasHook || (triggers.isUnderNotice() && !predatesHook()));
         if (isOut && !isReportedOut && !triggers.isStopping()) {
             log.info("out of service until the notice ends");
         }
-        if (exits.stream().noneMatch(RouteExit::isMisconfigured)) {
+        if (!isMisconfigured()) {
             report(isOut ? Progress.OUT : Progress.IN_TRANSITION);
             return;
         }

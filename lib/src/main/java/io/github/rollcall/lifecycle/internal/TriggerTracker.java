@@ -86,6 +86,10 @@ final class TriggerTracker implements Route.Trigger {
         }
     }
 
+    Moment now() {
+        return new Moment(wakeup.timeline().nanoTime(), isUnderNotice, isStopping(), isHeld());
+    }
+
     /** Returns the later of a time and the time of the stop. */
     long orStop(long nanos) {
         long stop = stoppedAt.orElse(nanos);
