@@ -89,22 +89,92 @@ class ChangedWorldTest {
         assertThat(aws.calls(DEREGISTER)).hasSize(1);
     }
 
-    @Test
-    void allDrainsShareTheDrainTimeout() {
-        serve(DAEMON + " --drain-timeout 100s");
-        rebalanceFor(ofMinutes(5));
-        api.register(new Member(ID, null));
-        time.sleep(ofSeconds(20));
+    /** With a delay of 300 seconds, the earlier wait has used up the timeout. */
+    @ParameterizedTest
+    @ValueSource(ints = {50, 300})
+    void aDrainThatEndedBeforeTheHookDoesNotCountAgainstIt(int earlierDelay) {
+        api.deregistrationDelay(ofSeconds(earlierDelay));
+        String log = InProcess.logOf(() -> {
+            serve(DAEMON + " --drain-timeout 60s");
+            instance.standby();
+            time.sleep(ofMinutes(6));
+            api.deregistrationDelay(ofSeconds(50)).register(new Member(ID, null));
+            time.sleep(ofSeconds(20));
 
-        assertThat(scaleIn()).isBetween(33L, 38L);
-        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+            assertThat(scaleIn()).isBetween(50L, 62L);
+        });
+
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
+        assertThat(log.substring(log.indexOf("state is Terminated"))).doesNotContain("not drained");
+    }
+
+    /** The second drain lasts from about second 35 to 85, and the timeout of the standby is over at second 60. */
+    @ParameterizedTest
+    @ValueSource(ints = {31, 50, 70})
+    void anInterruptedDrainBeforeTheHookDoesNotCountAgainstIt(int scaleInAt) {
+        api.deregistrationDelay(ofSeconds(50));
+        serve(DAEMON + " --drain-timeout 60s");
+        time.after(ofSeconds(30), () -> api.register(new Member(ID, null)));
+        rebalanceFor(ofSeconds(scaleInAt));
+
+        assertThat(scaleIn()).isLessThan(63);
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
     }
 
     @Test
-    void aClientThatKeepsRegisteringCannotHoldTheHook() {
+    void aSpotNoticeDoesNotHideTheBeginningOfTheHook() {
+        serve(DAEMON + ",spot --drain-timeout 70s");
+        instance.setItem(MetadataServer.SPOT, "{\"action\": \"terminate\", \"time\": \"2026-01-01T00:30:00Z\"}");
+        time.sleep(ofSeconds(80));
+        api.register(new Member(ID, null));
+        time.sleep(ofSeconds(10));
+
+        assertThat(scaleIn()).isBetween(60L, 72L);
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aTimeoutBeforeTheHookDoesNotReplaceTheDrainIfTheHealthIsUnreadable() {
+        serve(DAEMON + " --drain-timeout 70s");
+        aws.deny(HEALTH).deny("DescribeTargetGroupAttributes");
+        rebalanceFor(ofMinutes(2));
+        api.register(new Member(ID, null));
+
+        assertThat(scaleIn()).isBetween(70L, 73L);
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
+    }
+
+    @Test
+    void aDrainThatHasHadItsWholeTimeoutDoesNotDelayTheHook() {
+        api.deregistrationDelay(ofMinutes(5));
+        serve(DAEMON + " --drain-timeout 60s");
+        rebalanceFor(ofMinutes(2));
+
+        assertThat(scaleIn()).isLessThan(2);
+        assertThat(aws.calls(DEREGISTER)).hasSize(1);
+    }
+
+    @Test
+    void theDrainsOfOneHookShareTheDrainTimeout() {
+        serve(DAEMON + " --drain-timeout 100s");
+        time.after(ofMinutes(3), () -> api.register(new Member(ID, null)));
+        instance.terminateAfter(ofMinutes(5));
+        time.runUntil(instance::isTerminated, ofMinutes(30));
+
+        Duration second = aws.calls(DEREGISTER).get(1).time();
+        assertThat(time.elapsed().minus(second).toSeconds()).isBetween(25L, 40L);
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 200})
+    void aClientThatKeepsRegisteringCannotHoldTheHook(int secondsOfEarlierNotice) {
         api.deregistrationDelay(Duration.ZERO);
         serve(DAEMON + " --drain-timeout 100s --linger 30s");
         time.host().repeat("other", ofSeconds(17), () -> api.register(new Member(ID, null)) != null);
+        if (secondsOfEarlierNotice > 0) {
+            rebalanceFor(ofSeconds(secondsOfEarlierNotice));
+        }
 
         assertThat(scaleIn()).isBetween(100L, 200L);
         assertThat(api.state(ID).isRegistered()).isFalse();

@@ -62,6 +62,9 @@ class ServiceSequenceTest {
     private boolean hasCrashed;
     private boolean hasExited;
 
+    /** The next recheck returns this state. */
+    private Route.State recheck = Route.State.ABSENT;
+
     /** If this is set, every withdrawal fails with this {@link ScriptedHealth#error}, or hangs. */
     private String fault = "";
 
@@ -146,6 +149,13 @@ class ServiceSequenceTest {
         }
 
         @Override
+        public State recheck(Period period) {
+            State state = recheck;
+            recheck = State.ABSENT;
+            return state;
+        }
+
+        @Override
         public void ended(LeaveOutcome outcome, Period period, Trigger trigger) {
             endings.add(outcome.getClass().getSimpleName());
         }
@@ -200,6 +210,8 @@ class ServiceSequenceTest {
         switch (event) {
             case "terminate" -> targetState = "Terminated";
             case "standby" -> targetState = "Standby";
+            case "warm" -> targetState = "Warmed:Running";
+            case "registered" -> recheck = Route.State.REGISTERED;
             case "return" -> targetState = "InService";
             case "stop" -> shutdown.request("SIGTERM");
             case "exited", "crashed" -> {
@@ -354,6 +366,13 @@ class ServiceSequenceTest {
     void aFailureIsRetriedUntilItsDeadline(String tool, String events, String expected, long from, long to) {
         assertThat(run(tool, events, "Drained").replaceAll("@\\d+", "")).isEqualTo(expected);
         assertThat(second()).isBetween(from, to);
+    }
+
+    /** The first hook uses up the timeout with two drains. A drain without time would end at once. */
+    @Test
+    void theSecondHookOfADepartureHasItsOwnDrainTimeout() {
+        assertThat(run("daemon hook", "warm@0 registered@40 terminate@50", "RegisteredAgain Drained"))
+                .endsWith("hook@25 withdraw@50 drain@50 hook@65");
     }
 
     @Test

@@ -62,9 +62,13 @@ record RouteDeparture(
         return in(Phase.RECHECKING);
     }
 
-    /** Records the result of a withdrawal or of a wait. */
     RouteDeparture after(LeaveOutcome result) {
         return new RouteDeparture(phase, result, clock, wasObserved, leftAt, confirmedAt);
+    }
+
+    /** Records the result of a withdrawal, which begins a new drain if it is accepted. */
+    RouteDeparture afterWithdrawal(LeaveOutcome result, Moment now) {
+        return after(result).with(result instanceof LeaveOutcome.Withdrawn ? clock.withdrawn(now) : clock);
     }
 
     RouteDeparture waitBegins(Moment now) {
@@ -77,8 +81,8 @@ record RouteDeparture(
 
     /** The recheck could not confirm the outcome. No linger follows once the timeout is used up, so that the repetitions end. */
     RouteDeparture refuted(Moment now, Duration drainTimeout) {
-        RouteDeparture next = with(clock.repeated(now));
-        return next.clock.left(drainTimeout, now).compareTo(Duration.ZERO) > 0 ? next.drainingAgain() : next;
+        RouteDeparture next = with(clock.resumed(now));
+        return next.hasTimeLeft(now, drainTimeout) ? next.drainingAgain() : next;
     }
 
     RouteDeparture drainingAgain() {
@@ -112,13 +116,28 @@ record RouteDeparture(
     }
 
     /** Returns true if a recheck with this result leaves the outcome as it is. */
-    boolean isConfirmedBy(Route.State read) {
-        return read == Route.State.ABSENT || (read == Route.State.DRAINING && latest instanceof LeaveOutcome.TimedOut);
+    boolean isConfirmedBy(Route.State read, Moment now, Duration drainTimeout) {
+        return switch (read) {
+            case ABSENT -> true;
+            case DRAINING -> latest instanceof LeaveOutcome.TimedOut && !hasTimeLeft(now, drainTimeout);
+            case REGISTERED -> false;
+        };
+    }
+
+    /** Returns true if the wait has timed out, but a hook has begun during the wait, and earlier drains do not count against it. */
+    boolean isExtendedByHook(Moment waitStart, Moment now, Duration drainTimeout) {
+        return latest instanceof LeaveOutcome.TimedOut
+                && !now.heldSince().equals(waitStart.heldSince())
+                && hasTimeLeft(now, drainTimeout);
+    }
+
+    private boolean hasTimeLeft(Moment now, Duration drainTimeout) {
+        return clock.left(drainTimeout, now).compareTo(Duration.ZERO) > 0;
     }
 
     /** Returns true if a recheck that cannot read the route must repeat the drain, because the last one ended before the hook began. */
     boolean needsDrainIfUnreadable() {
-        return confirmedAt.filter(Moment::isHeld).isEmpty() && !(latest instanceof LeaveOutcome.TimedOut);
+        return confirmedAt.filter(Moment::isHeld).isEmpty();
     }
 
     // Decisions between attempts

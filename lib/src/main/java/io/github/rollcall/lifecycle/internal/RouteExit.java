@@ -107,7 +107,7 @@ final class RouteExit {
             }
             return;
         }
-        if (state.isConfirmedBy(read)) {
+        if (state.isConfirmedBy(read, triggers.now(), drainTimeout())) {
             return;
         }
         state = state.refuted(triggers.now(), drainTimeout());
@@ -157,7 +157,7 @@ final class RouteExit {
     /** Returns true if a drain follows. */
     private boolean withdraw(Period period) {
         LeaveOutcome result = withdrawal.run(period);
-        state = state.after(result);
+        state = state.afterWithdrawal(result, triggers.now());
         return result instanceof LeaveOutcome.Withdrawn;
     }
 
@@ -185,10 +185,13 @@ final class RouteExit {
     }
 
     private void observe(Period wanted) {
-        Moment now = triggers.now();
-        state = state.waitBegins(now);
-        LeaveOutcome result = route.observe(wanted, state.clock().left(drainTimeout(), now), triggers);
-        state = state.waitEnds(triggers.now()).after(result);
+        Moment start;
+        do {
+            start = triggers.now();
+            state = state.waitBegins(start);
+            LeaveOutcome result = route.observe(wanted, state.clock().left(drainTimeout(), start), triggers);
+            state = state.waitEnds(triggers.now()).after(result);
+        } while (state.isExtendedByHook(start, triggers.now(), drainTimeout()));
     }
 
     private void logIfUnobserved(LeaveOutcome result) {

@@ -3,6 +3,7 @@ package io.github.rollcall.lifecycle.internal;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
+import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +23,9 @@ final class TriggerTracker implements Route.Trigger {
     private volatile boolean isConfirmationDue;
     private volatile OptionalLong stoppedAt = OptionalLong.empty();
 
+    /** This is when the waiting termination hook was first seen. */
+    private OptionalLong heldSince = OptionalLong.empty();
+
     /** This counts the starts and ends of notices before the stop, so that even a short notice ends a period. */
     private volatile int changes;
 
@@ -33,6 +37,11 @@ final class TriggerTracker implements Route.Trigger {
     /** Takes over the current presence of the started lifecycle, and returns it. */
     synchronized Presence follow() {
         Presence presence = lifecycle.presence();
+        if (presence instanceof Presence.Absent notice && notice.reason() == Reason.SCALE_IN) {
+            // One hook can follow another within a departure, as when an instance in a warm pool is terminated.
+            heldSince = OptionalLong.empty();
+        }
+        noteHook();
         boolean isAbsent = presence instanceof Presence.Absent;
         if (isAbsent != isUnderNotice) {
             lifecycle.report(Progress.IN_TRANSITION);
@@ -86,8 +95,14 @@ final class TriggerTracker implements Route.Trigger {
         }
     }
 
-    Moment now() {
-        return new Moment(wakeup.timeline().nanoTime(), isUnderNotice, isStopping(), isHeld());
+    synchronized Moment now() {
+        // A Spot notice can hide the change of the lifecycle state from follow(), so the hook may first be seen here.
+        noteHook();
+        return new Moment(wakeup.timeline().nanoTime(), isUnderNotice, isStopping(), heldSince);
+    }
+
+    private void noteHook() {
+        heldSince = isHeld() ? OptionalLong.of(heldSince.orElseGet(wakeup.timeline()::nanoTime)) : OptionalLong.empty();
     }
 
     /** Returns the later of a time and the time of the stop. */
