@@ -1,11 +1,13 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.Polling;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.lifecycle.Progress;
 import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
@@ -15,15 +17,40 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Retry;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The command {@code --register-only}. */
 @NullMarked
 record RegisterCommand(
         TargetSet targets, TimingOptions timing, Shutdown shutdown, Lifecycle lifecycle, Timeline timeline) {
+    /** A read is retried this long. Together with the wait before that read, this is one minute. */
+    private static final Duration READ_PATIENCE = Duration.ofSeconds(50);
+
+    /** What the health shows about an address. */
+    private enum Reading {
+        ABSENT,
+        DRAINING,
+        /** This can predate a drain that has just begun. */
+        REGISTERED,
+        FAILED_TEMPORARILY,
+        /** The read is denied, or has failed and is not repeated. */
+        UNREADABLE;
+
+        static Reading of(MemberHealth health) {
+            return switch (health.state()) {
+                case ABSENT -> ABSENT;
+                case DRAINING -> DRAINING;
+                case INITIAL, IN_SERVICE, OUT_OF_SERVICE, UNUSED, UNKNOWN -> REGISTERED;
+            };
+        }
+    }
+
     /** Returns the highest exit code of all targets. */
     int run() {
         Duration wait = timing.serviceTimeout;
@@ -43,38 +70,70 @@ record RegisterCommand(
     }
 
     private int register(Target target, Period period) {
-        State state = target.hasAddresses() ? readState(target) : State.ABSENT;
-        if (state != State.ABSENT && state != State.DRAINING) {
-            // AWS may not show a drain yet that has just begun.
-            target.register(period);
-            period.sleep(TrafficRule.VISIBLE_WITHIN);
-            state = readState(target);
-            if (state != State.ABSENT && state != State.DRAINING) {
+        Reading first = target.hasAddresses() ? read(target) : Reading.ABSENT;
+        Reading last = first;
+        if (first == Reading.REGISTERED || first == Reading.FAILED_TEMPORARILY) {
+            // AWS ignores this registration during a drain, which may be unread or not visible yet.
+            if (!send(target, period)) {
+                return ExitCode.OK;
+            }
+            last = readAgain(target, period);
+            if (last == Reading.REGISTERED || (last == Reading.UNREADABLE && first == Reading.FAILED_TEMPORARILY)) {
                 return ExitCode.OK;
             }
         }
-        if (state == State.DRAINING && !awaitDrain(target, period)) {
+        if (last == Reading.DRAINING && !awaitDrain(target, period)) {
             return ExitCode.TEMPORARY;
         }
-        if (!target.register(period)) {
-            target.log().info("not registering: a notice or a stop has arrived");
-        }
+        send(target, period);
         return ExitCode.OK;
     }
 
-    /** Returns {@link State#ABSENT} if the health cannot be read, so that the registration needs no further permission. */
-    private static State readState(Target target) {
-        try {
-            return target.refreshHealth().state();
-        } catch (RollcallException e) {
-            String message = "cannot check that the address is not draining: " + e.getMessage();
-            if (AwsErrors.isDenied(e)) {
-                target.log().debug(message);
-            } else {
-                target.log().warn(message);
-            }
-            return State.ABSENT;
+    private static boolean send(Target target, Period period) {
+        boolean isSent = target.register(period);
+        if (!isSent) {
+            target.log().info("not registering: a notice or a stop has arrived");
         }
+        return isSent;
+    }
+
+    /** Reads the health when AWS would show any earlier drain, and repeats the read while it fails temporarily. */
+    private Reading readAgain(Target target, Period period) {
+        period.sleep(TrafficRule.VISIBLE_WITHIN);
+        Polling polling = Polling.ofReads(timeline::random);
+        long start = period.nanoTime();
+        Supplier<Duration> left = () -> READ_PATIENCE.minus(period.since(start));
+        Retry retry = Retry.withDelays((failure, failures) -> Collections.min(List.of(polling.nextPause(), left.get())))
+                .when(error -> error.isTransient() && left.get().toMillis() > 0)
+                .clock(period::nanoTime, period::sleep);
+        try {
+            return Reading.of(retry.get(() -> polling.call(target::refreshHealth)));
+        } catch (RollcallException e) {
+            return giveUp(target, e);
+        }
+    }
+
+    private static Reading read(Target target) {
+        try {
+            return Reading.of(target.refreshHealth());
+        } catch (RollcallException e) {
+            if (!e.isTransient()) {
+                return giveUp(target, e);
+            }
+            target.log().info("cannot read the health yet; checking for a drain afterwards: " + e.getMessage());
+            return Reading.FAILED_TEMPORARILY;
+        }
+    }
+
+    /** A denied read is normal, because the registration needs no further permission. */
+    private static Reading giveUp(Target target, RollcallException cause) {
+        String message = "cannot check that the address is not draining: " + cause.getMessage();
+        if (AwsErrors.isDenied(cause)) {
+            target.log().debug(message);
+        } else {
+            target.log().warn(message);
+        }
+        return Reading.UNREADABLE;
     }
 
     /** AWS ignores the registration of an address until its drain is over. Returns false if the drain does not end. */

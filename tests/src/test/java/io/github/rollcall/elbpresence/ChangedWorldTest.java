@@ -26,6 +26,7 @@ class ChangedWorldTest {
     private static final String ID = "i-1";
     private static final String ADDRESS = "10.0.0.1";
     private static final String HEALTH = "DescribeTargetHealth";
+    private static final String REGISTER = "RegisterTargets";
     private static final String DEREGISTER = "DeregisterTargets";
     private static final String DAEMON = "--target-group api --termination-hook drain --leave-on rebalance";
 
@@ -320,6 +321,63 @@ class ChangedWorldTest {
 
         assertThat(exitCode(registerAddress(""))).isZero();
         assertThat(addresses.state(ADDRESS).isRegistered()).isTrue();
+    }
+
+    /** AWS shows the drain from second 4, and the drain ends at second 40. */
+    @ParameterizedTest
+    @CsvSource({"Throttling, 0, 1", "Throttling, 5, 20", "Throttling, 5, 55", "ServiceUnavailable, 5, 20"})
+    void aDrainingAddressIsRegisteredAlthoughTheHealthFailsAtFirst(String error, int secondsLater, int failsFor) {
+        Balancer addresses =
+                aws.ipTargetGroup("byip").deregistrationDelay(ofSeconds(40)).with(ADDRESS);
+        addresses.deregister(new Member(ADDRESS, null));
+        time.sleep(ofSeconds(secondsLater));
+        aws.fail(HEALTH, error, ofSeconds(failsFor));
+
+        assertThat(exitCode(registerAddress(""))).isZero();
+        assertThat(addresses.state(ADDRESS).isRegistered()).isTrue();
+        assertThat(aws.calls(REGISTER)).hasSize(2);
+    }
+
+    @Test
+    void aDrainThatHasJustBegunIsFoundAlthoughTheSecondReadIsThrottled() {
+        Balancer addresses = aws.ipTargetGroup("byip").with(ADDRESS).deregister(new Member(ADDRESS, null));
+        time.after(ofSeconds(5), () -> aws.throttle(HEALTH, ofSeconds(30)));
+
+        assertThat(exitCode(registerAddress(""))).isZero();
+        assertThat(addresses.state(ADDRESS).isRegistered()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 10, 15, false", "3600, 55, 70, true"})
+    void aThrottledReadDoesNotDelayTheRegistration(int throttledFor, long from, long to, boolean isUnconfirmed) {
+        aws.throttle(HEALTH, ofSeconds(throttledFor)).ipTargetGroup("byip");
+
+        String log =
+                InProcess.logOf(() -> assertThat(exitCode(registerAddress(""))).isZero());
+
+        assertThat(aws.calls(REGISTER))
+                .singleElement()
+                .matches(call -> call.time().toSeconds() < 5);
+        assertThat(aws.calls(HEALTH)).hasSizeLessThan(15);
+        assertThat(time.elapsed().toSeconds()).isBetween(from, to);
+        assertThat(log.contains("warning: cannot check that the address is not draining"))
+                .as(log)
+                .isEqualTo(isUnconfirmed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 20})
+    void aStopEndsTheRepeatedReads(int second) {
+        aws.throttle(HEALTH, ofMinutes(60)).ipTargetGroup("byip");
+
+        String log = InProcess.logOf(() -> {
+            Run run = registerAddress("");
+            time.after(ofSeconds(second), run::stop);
+            assertThat(exitCode(run)).isZero();
+        });
+
+        assertThat(time.elapsed().toSeconds()).isBetween((long) second, second + 4L);
+        assertThat(log).contains("warning: cannot check that the address is not draining");
     }
 
     @Test
