@@ -6,7 +6,6 @@ import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
-import io.github.rollcall.ec2.InstanceVpc;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -61,7 +60,7 @@ final class AddressLookup {
 
     /** Returns the VPC of the primary network interface. The metadata service knows it only for this host. */
     static Optional<String> vpc(IdentityOptions identity) {
-        return identity.isInstanceIdGiven() ? Optional.empty() : InstanceVpc.read(identity.metadata());
+        return identity.isInstanceIdGiven() ? Optional.empty() : new OwnInterfaces(identity.metadata()).vpc();
     }
 
     static boolean hasAddress(InstanceIdentity instance) {
@@ -85,7 +84,9 @@ final class AddressLookup {
      */
     Map<String, Set<String>> find(InstanceIdentity instance) {
         if (hasAddress(instance)) {
-            return ownMetadata.map(InstanceAddresses::ofThisInstance).orElse(Map.of());
+            return ownMetadata
+                    .map(metadata -> new OwnInterfaces(metadata).addresses())
+                    .orElse(Map.of());
         }
         Optional<Map<String, Set<String>>> addresses = request(instance.id());
         if (addresses.isEmpty()) {

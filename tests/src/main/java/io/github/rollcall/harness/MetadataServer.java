@@ -63,6 +63,7 @@ public final class MetadataServer implements AutoCloseable {
     private final Map<String, String> data = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> failures = new ConcurrentHashMap<>();
     private final Set<String> tokens = ConcurrentHashMap.newKeySet();
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private final AtomicInteger withoutToken = new AtomicInteger();
     private volatile Mood mood = Mood.WELL;
 
@@ -164,6 +165,12 @@ public final class MetadataServer implements AutoCloseable {
         return this;
     }
 
+    /** Responds with 403 to every path that starts with this text, as a filtering proxy does. */
+    public MetadataServer denying(String prefix) {
+        denied.add(prefix);
+        return this;
+    }
+
     /** From now on it behaves like this. */
     public MetadataServer is(Mood next) {
         mood = next;
@@ -236,6 +243,8 @@ public final class MetadataServer implements AutoCloseable {
             answer(exchange, 401, "Unauthorized");
         } else if (mood == Mood.UNAUTHORIZED) {
             answer(exchange, 401, "Unauthorized");
+        } else if (denied.stream().anyMatch(exchange.getRequestURI().getPath()::startsWith)) {
+            answer(exchange, 403, "Forbidden");
         } else if (mood == Mood.GARBAGE) {
             answer(exchange, 200, "<html>please log in</html>");
         } else if (failures.getOrDefault(exchange.getRequestURI().getPath(), new AtomicInteger())

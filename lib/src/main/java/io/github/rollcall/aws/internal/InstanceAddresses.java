@@ -2,7 +2,6 @@ package io.github.rollcall.aws.internal;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
-import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilder;
@@ -88,14 +88,15 @@ public final class InstanceAddresses {
     /**
      * Returns this instance's addresses as {@link #byVpc} does, without a permission. The VPC is an empty string if it is not listed.
      *
+     * @param metadata returns the item at a path of the metadata service, or nothing if the item is not available
      * @throws RollcallException if the metadata service cannot be read
      */
-    public static Map<String, Set<String>> ofThisInstance(InstanceMetadataClient metadata) {
+    public static Map<String, Set<String>> ofThisInstance(Function<String, Optional<String>> metadata) {
         Map<String, Set<String>> addresses = new HashMap<>();
         for (String entry : lines(metadata, INTERFACES).toList()) {
             if (entry.matches("[0-9a-fA-F:]{17}/?")) {
                 String folder = INTERFACES + entry.replace("/", "") + "/";
-                String vpc = metadata.readWithRetries(folder + "vpc-id").orElse("");
+                String vpc = metadata.apply(folder + "vpc-id").orElse("");
                 Stream.concat(lines(metadata, folder + "local-ipv4s"), lines(metadata, folder + "ipv6s"))
                         .forEach(address -> add(addresses, vpc, address));
             }
@@ -103,8 +104,8 @@ public final class InstanceAddresses {
         return addresses;
     }
 
-    private static Stream<String> lines(InstanceMetadataClient metadata, String path) {
-        return metadata.readWithRetries(path).orElse("").lines().map(String::strip);
+    private static Stream<String> lines(Function<String, Optional<String>> metadata, String path) {
+        return metadata.apply(path).orElse("").lines().map(String::strip);
     }
 
     private static void add(Map<String, Set<String>> addresses, String vpc, String address) {
