@@ -41,8 +41,26 @@ read_own_options() {
   esac
 }
 
+# Succeeds if every size in rollcall_words is an -Xmx of at least 128 MiB.
+sets_only_large_maximum() {
+  for rollcall_word in $rollcall_words; do
+    rollcall_word=${rollcall_word%[[:space:]]}
+    case $rollcall_word in
+      -Xmx*[gGtT]) rollcall_least=1 ;;
+      -Xmx*[mM]) rollcall_least=128 ;;
+      -Xmx*[kK]) rollcall_least=131072 ;;
+      -Xmx*) rollcall_least=134217728 ;;
+      *-Xm[snx]* | *NewSize=* | *HeapSize=* | *MaxRAM* | *RAMPercentage=* | *-XX:NewRatio=*) return 1 ;;
+      *) continue ;;
+    esac
+    rollcall_word=${rollcall_word#-Xmx}
+    [ "${rollcall_word%[kKmMgGtT]}" -ge "$rollcall_least" ] 2>/dev/null || return 1
+  done
+}
+
 # Sets rollcall_heap to the arguments, which are the tool's -Xms, -Xmn and -Xmx. Fixed sizes can conflict with a size in
 # rollcall_options. If the user sets a size, they are therefore replaced with hints, which Java ignores in a conflict.
+# A large -Xmx alone cannot conflict with -Xmn. The tool's -Xmn then stays, because the tool would use more memory without it.
 fit_heap() {
   rollcall_heap=$*
   rollcall_words=$rollcall_options
@@ -62,10 +80,12 @@ fit_heap() {
     *) return 0 ;;
   esac
   rollcall_heap=
-  for rollcall_word in "$@"; do
-    case $rollcall_word in
+  for rollcall_size in "$@"; do
+    case $rollcall_size in
       -Xms*) rollcall_heap="$rollcall_heap -XX:InitialRAMPercentage=0" ;;
-      -Xmx*) rollcall_heap="$rollcall_heap${rollcall_limit:+ -XX:ErgoHeapSizeLimit=${rollcall_word#-Xmx}}" ;;
+      -Xmn*) if sets_only_large_maximum; then rollcall_heap="$rollcall_heap $rollcall_size"; fi ;;
+      -Xmx*) rollcall_heap="$rollcall_heap${rollcall_limit:+ -XX:ErgoHeapSizeLimit=${rollcall_size#-Xmx}}" ;;
     esac
   done
+  rollcall_heap=${rollcall_heap# }
 }

@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts a JVM through the launcher with the options of a tool's script, and reads the resulting heap sizes. */
 class HeapOptionsTest {
     private static final String REPORT = " -Xlog:gc*=warning -XX:+PrintFlagsFinal -version";
+    private static final String FUNCTIONS = "lib/src/main/resources/io/github/rollcall/install/caller-environment.sh";
     private static final Path JDK = Path.of(System.getProperty("java.home"));
 
     @TempDir
@@ -44,6 +46,32 @@ class HeapOptionsTest {
                 .run();
     }
 
+    /** Up to 0.5.0, the launchers appended the user's options to those of the script. */
+    private static Run onRelease(Release release, String script, String userOptions) {
+        return ToolRunner.command(JDK + "/bin/java")
+                .args(optionsOf(release.file("scripts/" + script + ".java")).toArray(String[]::new))
+                .args((userOptions + REPORT).split(" "))
+                .run();
+    }
+
+    /** Returns what the shell functions of all launchers make of {@code -Xmn24m}, without starting a JVM. */
+    private static String fitted(String userOptions) {
+        return fitted(ToolRunner.root().resolve(FUNCTIONS), userOptions);
+    }
+
+    private static String fitted(Path functions, String userOptions) {
+        Run run = ToolRunner.command(
+                        "sh",
+                        "-euc",
+                        ". \"$0\"; read_own_options; fit_heap -Xmn24m; printf %s \"$rollcall_heap\"",
+                        functions.toString())
+                .env("ROLLCALL_JAVA_OPTIONS", userOptions)
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).isEmpty();
+        return run.out();
+    }
+
     private static void assertSize(Run run, String flag, long mebibytes) {
         assertThat(run.exit()).as(run.err()).isZero();
         assertThat(run.out().lines().filter(line -> line.contains("[warning]"))).isEmpty();
@@ -61,13 +89,7 @@ class HeapOptionsTest {
         "EtcdAwsCluster, -XX:MaxHeapSize=12m, MaxHeapSize, 12"
     })
     void aSmallHeapWorksAsIn040(String script, String options, String flag, long mebibytes) throws IOException {
-        Run earlier = ToolRunner.command(JDK + "/bin/java")
-                .args(optionsOf(Release.V0_4_0.file("scripts/" + script + ".java"))
-                        .toArray(String[]::new))
-                .args((options + REPORT).split(" "))
-                .run();
-
-        assertSize(earlier, flag, mebibytes);
+        assertSize(onRelease(Release.V0_4_0, script, options), flag, mebibytes);
         assertSize(launch(script, options), flag, mebibytes);
     }
 
@@ -91,6 +113,71 @@ class HeapOptionsTest {
     })
     void theToolsOtherLimitsStay(String script, String options, String flag, long mebibytes) throws IOException {
         assertSize(launch(script, options), flag, mebibytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LbManager, -Xmx256m, 24, 256", "ClusterCron, -Xmx128m, 12, 128"})
+    void aLargeMaximumKeepsTheYoungGenerationAsIn050(String script, String options, long young, long maximum)
+            throws IOException {
+        Run earlier = onRelease(Release.V0_5_0, script, options);
+
+        for (Run run : List.of(earlier, launch(script, options))) {
+            assertSize(run, "MaxNewSize", young);
+            assertSize(run, "MaxHeapSize", maximum);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-Xmx128m",
+                "-Xmx128M",
+                "-Xmx0128m",
+                "-Xmx1g",
+                "-Xmx1T",
+                "-Xmx131072k",
+                "-Xmx134217728",
+                "-Xmx128m -Xmx256m",
+                "-Da=b -Xmx256m -Xss2m"
+            })
+    void aMaximumOfAtLeast128MebibytesKeepsTheYoungGeneration(String options) {
+        assertThat(fitted(options)).isEqualTo("-Xmn24m");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-Xmx127m",
+                "-Xmx131071k",
+                "-Xmx134217727",
+                "-Xmx",
+                "-Xmxg",
+                "-Xmx99999999999999999999m",
+                "-Xmx256m -Xmx12m",
+                "-Xms8m -Xmx256m",
+                "-Xmx256m -Xmn100m",
+                "-Xmx256m -XX:NewRatio=3",
+                "-Xmx256m -XX:MaxNewSize=8m",
+                "-Xmx256m -XX:MaxHeapSize=12m",
+                "-Xmx256m -XX:InitialRAMPercentage=1"
+            })
+    void anyOtherSizeReplacesTheYoungGeneration(String options) {
+        assertThat(fitted(options)).isEmpty();
+    }
+
+    @Test
+    void release060DropsTheYoungGeneration() throws IOException {
+        Path functions = Files.writeString(folder.resolve("functions.sh"), Release.V0_6_0.file(FUNCTIONS));
+
+        assertThat(fitted(functions, "-Xmx256m")).isEmpty();
+    }
+
+    @Test
+    void aLargeMaximumInAnArgumentFileKeepsTheYoungGeneration() throws IOException {
+        Path file = Files.writeString(folder.resolve("options"), "# -Xms8m\r\n-Xmx256m\r\n");
+
+        assertThat(fitted("@" + file)).isEqualTo("-Xmn24m");
+        assertThat(fitted("@" + file + " -Xmx12m")).isEmpty();
     }
 
     @Test

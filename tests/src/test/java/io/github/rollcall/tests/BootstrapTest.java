@@ -152,6 +152,14 @@ class BootstrapTest {
                 .doesNotContain("-Xm");
     }
 
+    @Test
+    void anInstalledJbangKeepsTheYoungGenerationWithALargeMaximum() throws IOException {
+        ToolRunner jbang = beforeAnInstalledJbang(ToolRunner.root()).env("ROLLCALL_JAVA_OPTIONS", "-Xmx256m");
+
+        assertThat(jbang.args("lbmanager").run().out()).startsWith("installed --runtime-option=-Xmx256m lbmanager@");
+        assertThat(jbang.args("clustercron").run().out()).contains(" --runtime-option=-Xmn12m ");
+    }
+
     private String givenToJbang(String how) throws IOException {
         Run run = beforeAnInstalledJbang(ToolRunner.root()).args(how.split(" ")).run();
         assertThat(run.exit()).as("%s", run).isEqualTo(3);
