@@ -67,6 +67,11 @@ undo_earlier_markers() {
   for container in $old; do docker exec "$container" rm -f /dev/shm/draining 2>/dev/null || true; done
 }
 
+# No container uses the record's volume, so docker volume prune may have removed it.
+remove_record() {
+  docker volume rm --force "$record" >/dev/null
+}
+
 # Makes the old replicas serve again, removes the new replicas that are not needed, and fails.
 roll_back() {
   for container in $marked; do
@@ -86,7 +91,7 @@ roll_back() {
   done
   [ -z "$is_resumed" ] || [ -n "$marked" ] || undo_earlier_markers
   [ -z "$marked$is_resumed" ] || fail "$1; $unfinished" "${2:-1}"
-  docker volume rm "$record" >/dev/null
+  remove_record
   find_serving $old
   [ -n "$serving" ] || fail "$1; the new replicas were removed, and no old replica is healthy" "${2:-1}"
   fail "$1; the new replicas were removed, and the old replicas still serve" "${2:-1}"
@@ -102,7 +107,12 @@ refuse_if_compose_would_stop_anything() {
   existing=$(docker compose ps --all --quiet "$service")
   preview=$(COMPOSE_PROGRESS=plain COMPOSE_ANSI=never COMPOSE_REMOVE_ORPHANS=false docker compose --dry-run up --detach \
     --no-deps --no-recreate --no-build --pull never --scale "$service=$(($(echo $existing | wc -w) + 1))" "$service" \
-    </dev/null 2>&1) || say "warning: cannot find out whether Compose would stop a replica: $preview"
+    </dev/null 2>&1) ||
+    case $preview in
+      # A dry run fails at a post_start hook. By then, it has listed every replica that it would stop.
+      *Container*Creating*"exec is not supported in dry-run mode"*) ;;
+      *) say "warning: cannot find out whether Compose would stop a replica: $preview" ;;
+    esac
   stopped=$(echo "$preview" | sed -nE 's/.*Container ([^ ]+) +(Stopping|Recreate).*/\1/p' | sort -u | xargs)
   [ -z "$stopped" ] || fail "Compose would stop $stopped, probably to recreate a changed network; nothing was changed. \
 Add a new network instead of changing this one, or accept a gap and run docker compose up -d" 78
@@ -167,7 +177,7 @@ done
 if [ -n "$is_resumed" ]; then
   say "continuing an unfinished deployment of $(echo $recorded | wc -w) replicas"
 else
-  [ -z "$recorded" ] || docker volume rm "$record" >/dev/null
+  [ -z "$recorded" ] || remove_record
   recorded=$(echo $old | xargs)
   docker volume create --label "rollcall.deploying=$record" --label "rollcall.replicas=$recorded" "$record" >/dev/null
 fi
@@ -241,6 +251,6 @@ for container in $old; do
   old=${old#*"$container"}
   marked=$old
 done
-docker volume rm "$record" >/dev/null
+remove_record
 all_serve $new || fail "a new replica became unhealthy after the old replicas were removed; see docker compose ps"
 trap - EXIT

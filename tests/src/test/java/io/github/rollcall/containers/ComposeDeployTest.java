@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(3)
 class ComposeDeployTest {
     private static final String FAST = "healthcheck: {interval: 500ms, timeout: 20s}, stop_grace_period: 1s";
+    private static final String MTU = "{driver_opts: {com.docker.network.driver.mtu: '1400'}}";
+    private static final String HOOK = ", post_start: [{command: touch /hooked}]";
 
     @TempDir
     private Path folder;
@@ -81,8 +83,7 @@ class ComposeDeployTest {
         await().until(() -> healthy().size() == 1);
         List<String> old = all();
         String startedAt = docker.docker("inspect", "--format", "{{.State.StartedAt}}", old.get(0));
-        String mtu = "{driver_opts: {com.docker.network.driver.mtu: '1400'}}";
-        shop.overrideFile("services: {api: {" + FAST + "}}\nnetworks: {default: " + mtu + "}\n");
+        shop.overrideFile("services: {api: {" + FAST + "}}\nnetworks: {default: " + MTU + "}\n");
 
         ToolRunner.Run refused = deploy(0).env("COMPOSE_PROGRESS", "quiet").run();
 
@@ -94,12 +95,79 @@ class ComposeDeployTest {
         assertThat(docker.docker("volume", "ls", "--quiet")).isBlank();
 
         shop.overrideFile(
-                "services: {api: {" + FAST + ", networks: [default, more]}}\nnetworks: {more: " + mtu + "}\n");
+                "services: {api: {" + FAST + ", networks: [default, more]}}\nnetworks: {more: " + MTU + "}\n");
 
         ToolRunner.Run added = deploy(0).run();
 
         assertThat(added.exit()).as("%s", added).isZero();
         assertThat(all()).hasSize(1).doesNotContainAnyElementsOf(old).isEqualTo(containers("network=shop_more"));
+    }
+
+    @Test
+    void aPostStartHookCausesNoWarningAndHidesNoChangedNetwork() throws IOException {
+        shop.override(FAST + HOOK);
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        List<String> old = all();
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).doesNotContain("deploy.sh: ");
+        List<String> deployed = all();
+        assertThat(deployed).hasSize(1).doesNotContainAnyElementsOf(old);
+        assertThat(docker.docker("diff", deployed.get(0))).contains("A /hooked");
+
+        shop.overrideFile("services: {api: {" + FAST + HOOK + "}}\nnetworks: {default: " + MTU + "}\n");
+
+        ToolRunner.Run refused = deploy(0).run();
+
+        assertThat(refused.exit()).as("%s", refused).isEqualTo(78);
+        assertThat(refused.err()).contains("would stop shop-api-2");
+        assertThat(all()).isEqualTo(deployed).isEqualTo(healthy());
+    }
+
+    @Test
+    void aDryRunThatFailsBeforeTheHookStillWarns() throws IOException {
+        shop.override(FAST + HOOK);
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        List<String> old = all();
+        // Compose misses the secret after it has created the container.
+        shop.overrideFile(
+                "services: {api: {" + FAST + HOOK + ", secrets: [key]}}\nsecrets: {key: {environment: NOT_SET}}\n");
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(run.err()).contains("warning: cannot find out whether Compose would stop a replica", "NOT_SET");
+        assertThat(all()).isEqualTo(old).isEqualTo(healthy());
+    }
+
+    @Test
+    void pruningVolumesDuringADeploymentDoesNotFailIt() throws IOException {
+        // The new replica is not healthy until the test has pruned the volumes.
+        Path gate = Files.createDirectory(folder.resolve("gate"));
+        shop.override(FAST);
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        List<String> old = all();
+        shop.override("healthcheck: {interval: 500ms, timeout: 20s, start_period: 10m, test: 'test -e /gate/open'},"
+                + " stop_grace_period: 1s, volumes: ['" + gate + ":/gate']");
+
+        try (ToolRunner.Run run = deploy(0).start()) {
+            await().until(() -> all().size() == 2);
+            // Since Docker 23, named volumes are pruned only with --all. Earlier versions do not have that option.
+            String pruned = docker.docker("volume", "prune", "--help").contains("--all")
+                    ? docker.docker("volume", "prune", "--force", "--all")
+                    : docker.docker("volume", "prune", "--force");
+            assertThat(pruned).contains("shop_api_deploying");
+            Files.createFile(gate.resolve("open"));
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.err()).doesNotContain("deploy.sh: ");
+        }
+        assertThat(all()).hasSize(1).doesNotContainAnyElementsOf(old).isEqualTo(healthy());
     }
 
     @Test
