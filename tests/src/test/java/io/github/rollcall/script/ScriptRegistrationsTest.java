@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of {@code takeOut}, {@code putBack} and {@code whileOut}, on a simulated clock. */
@@ -446,6 +448,62 @@ class ScriptRegistrationsTest {
         assertThat(leftOut()).isEmpty();
 
         assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
+    }
+
+    @Test
+    void anInstanceThatIsTerminatedDuringTheBlockFailsAtOnceAndIsForgotten() {
+        aws.classic("web").with("i-1", "i-2");
+        List<Registration> members = Stream.of("tg/api", "elb/web")
+                .map(name -> world.open().members(name).get(0))
+                .toList();
+        List<Duration> terminatedAt = new ArrayList<>();
+
+        Result run = world.run(rc -> rc.whileOut(members, TIMEOUT, () -> {
+            aws.notRunning("i-1");
+            world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
+            terminatedAt.add(aws.elapsed());
+        }));
+
+        assertEnds(run, 75, "tg/api: i-1:8080 cannot return", "elb/web: i-1 cannot return", "terminated");
+        assertThat(run.err()).doesNotContain(REMEDY);
+        assertThat(aws.elapsed().minus(terminatedAt.get(0))).isLessThan(Duration.ofSeconds(10));
+        assertEnds(world.run(rc -> rc.putBack("i-1", TIMEOUT)), 78, "no record");
+    }
+
+    @Test
+    void theAddressOfATerminatedInstanceIsNotPutBack() {
+        Balancer pods = aws.ipTargetGroup("pods").with("10.0.0.1", "10.0.0.2");
+        world.hosts.put("i-1", new InstanceAddresses.Listed(false, Map.of("", Set.of("10.0.0.1"))));
+
+        Result run = world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
+            aws.notRunning("i-1");
+            world.hosts.put("i-1", new InstanceAddresses.Listed(true, Map.of()));
+        }));
+
+        assertEnds(run, 75, "tg/pods: 10.0.0.1:8080 cannot return");
+        assertThat(pods.state("10.0.0.1")).isEqualTo(State.ABSENT);
+    }
+
+    enum Ec2 {
+        REPORTS_IT_AS_STOPPED,
+        DOES_NOT_LIST_IT,
+        CANNOT_BE_READ
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRejectedInstanceIsRetriedUnlessItIsKnownToBeTerminated(Ec2 ec2) {
+        Result run = world.run(rc -> rc.whileOut("i-1", TIMEOUT, () -> {
+            aws.fail("RegisterTargets", "InvalidTarget", Duration.ofMinutes(3));
+            if (ec2 == Ec2.REPORTS_IT_AS_STOPPED) {
+                world.hosts.put("i-1", new InstanceAddresses.Listed(false, Map.of()));
+            } else if (ec2 == Ec2.CANNOT_BE_READ) {
+                world.denyEc2();
+            }
+        }));
+
+        assertEnds(run, 0);
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class SimulatedScripts implements AutoCloseable {
     final Map<String, InstanceAddresses.Listed> hosts = new HashMap<>();
     private final Path state;
     private final AwsClients clients;
+    private volatile boolean isEc2Denied;
 
     SimulatedScripts(Path state) {
         this(state, 1);
@@ -48,8 +50,19 @@ final class SimulatedScripts implements AutoCloseable {
 
     /** Returns the entry point of a new run. */
     ScriptRegistrations open() {
-        return new ScriptRegistrations(
-                clients, id -> Optional.ofNullable(hosts.get(id)), SimulatedClock.of(simulation.host()), state);
+        return new ScriptRegistrations(clients, this::host, SimulatedClock.of(simulation.host()), state);
+    }
+
+    private Optional<InstanceAddresses.Listed> host(String id) {
+        if (isEc2Denied) {
+            throw new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is denied");
+        }
+        return Optional.ofNullable(hosts.get(id));
+    }
+
+    /** Makes every later lookup of an instance fail. */
+    void denyEc2() {
+        isEc2Denied = true;
     }
 
     Result run(Consumer<ScriptRegistrations> script) {

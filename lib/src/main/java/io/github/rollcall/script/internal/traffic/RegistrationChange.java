@@ -180,11 +180,14 @@ final class RegistrationChange {
             out.remove(one.deregistration().key());
         });
         // A record would make the next run undo the removal.
-        registered.stream().filter(traffic::wasRemovedAgain).forEach(one -> {
-            records.forget(one.deregistration());
-            out.remove(one.deregistration().key());
-        });
+        registered.stream().filter(traffic::wasRemovedAgain).forEach(this::forget);
+        targets.stream().filter(traffic::isTerminated).forEach(this::forget);
         traffic.throwFailures();
+    }
+
+    private void forget(ChangedMember target) {
+        records.forget(target.deregistration());
+        out.remove(target.deregistration().key());
     }
 
     private void update(List<ChangedMember> targets, Function<Deregistration, Deregistration> change) {

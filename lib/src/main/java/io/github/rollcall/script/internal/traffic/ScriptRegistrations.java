@@ -160,7 +160,7 @@ public final class ScriptRegistrations {
 
     /** Deregisters the members and waits for their drain. */
     public void takeOut(List<Registration> members, Duration timeout) {
-        Traffic traffic = new Traffic(clock, timeout);
+        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
         if (members.isEmpty() && leftOut.isEmpty()) {
             sayNothingWasDone(members, "nothing was taken out");
@@ -189,7 +189,7 @@ public final class ScriptRegistrations {
 
     /** Registers the members and waits for their return. */
     public void putBack(List<Registration> members, Duration timeout) {
-        Traffic traffic = new Traffic(clock, timeout);
+        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
         if (members.isEmpty() && leftOut.isEmpty()) {
             sayNothingWasDone(members, "nothing was put back");
@@ -201,7 +201,7 @@ public final class ScriptRegistrations {
     /** Puts back every recorded registration of an instance or address. */
     public void putBack(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
-        Traffic traffic = new Traffic(clock, timeout);
+        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
         List<ChangedMember> targets = lookup.targets(List.of(), records.recordedFor(owner), Call.PUT_BACK, traffic);
         if (targets.isEmpty()) {
             traffic.throwFailures();
@@ -226,7 +226,7 @@ public final class ScriptRegistrations {
         Owner owner = owner(instance, "");
         SearchResult found;
         try {
-            found = search(owner, new Traffic(clock, timeout).retry());
+            found = search(owner, new Traffic(clock, balancers.hosts(), timeout).retry());
         } catch (RollcallException e) {
             throw new RollcallException(e.exit(), e.getMessage() + reminders(owner), e);
         }
@@ -235,7 +235,7 @@ public final class ScriptRegistrations {
 
     /** Runs a block while the members are out. */
     public void whileOut(List<Registration> members, Duration timeout, Runnable block) {
-        Traffic traffic = new Traffic(clock, timeout);
+        Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found
                 ? found.leftOut().stream().filter(Deregistration::isTemporary).toList()
                 : List.of();

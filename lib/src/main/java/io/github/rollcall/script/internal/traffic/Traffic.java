@@ -1,5 +1,6 @@
 package io.github.rollcall.script.internal.traffic;
 
+import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
@@ -42,6 +43,7 @@ final class Traffic {
             "if lbmanager or elb-presence manages it, delete its key or stop elb-presence instead";
 
     private final ScriptClock clock;
+    private final Hosts hosts;
     private final Duration timeout;
     private final List<RollcallException> failures = new ArrayList<>();
 
@@ -51,8 +53,12 @@ final class Traffic {
     /** Holds the keys of the members that were last seen deregistered, although this call had registered them. */
     private final Set<String> removedAgain = new HashSet<>();
 
-    Traffic(ScriptClock clock, Duration timeout) {
+    /** Holds the IDs of the instances that EC2 reported as terminated after AWS had rejected their registration. */
+    private final Set<String> terminated = new HashSet<>();
+
+    Traffic(ScriptClock clock, Hosts hosts, Duration timeout) {
         this.clock = clock;
+        this.hosts = hosts;
         this.timeout = timeout;
     }
 
@@ -102,11 +108,38 @@ final class Traffic {
         });
     }
 
+    /** All members of a terminated instance fail without a retry, including its addresses, which AWS would accept. */
     List<ChangedMember> register(List<ChangedMember> targets) {
-        return forEach(targets, one -> one + " was not registered", one -> {
-            one.place().balancer().register(List.of(one.member()));
-            one.log().info("registered", "member", one.member());
-        });
+        List<ChangedMember> settled =
+                forEach(targets, one -> one + " was not registered", this::registerUnlessTerminated);
+        settled.stream()
+                .filter(this::isTerminated)
+                .forEach(one -> fail(
+                        ExitCode.TEMPORARY,
+                        one + " cannot return to service, because EC2 reports the instance as terminated"));
+        return settled.stream().filter(one -> !isTerminated(one)).toList();
+    }
+
+    private void registerUnlessTerminated(ChangedMember target) {
+        if (isTerminated(target)) {
+            return;
+        }
+        try {
+            target.place().balancer().register(List.of(target.member()));
+            target.log().info("registered", "member", target.member());
+        } catch (RollcallException e) {
+            // AWS rejects an instance that is starting or stopped with the same error.
+            String instance = target.deregistration().owner().id();
+            if (!AwsErrors.isAboutMembers(e) || !hosts.isKnownToBeTerminated(instance)) {
+                throw e;
+            }
+            terminated.add(instance);
+        }
+    }
+
+    /** Returns true if {@link #register} has found that the member's instance is terminated. */
+    boolean isTerminated(ChangedMember target) {
+        return terminated.contains(target.deregistration().owner().id());
     }
 
     List<ChangedMember> awaitDrained(List<ChangedMember> targets) {
