@@ -12,13 +12,20 @@ import io.github.rollcall.script.Registration;
 import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.OutageLog;
+import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
+import java.io.File;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -33,7 +40,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Drains one instance of a target group at a time, on all its ports, runs COMMAND, and registers the"
                         + " instance again. Stops at the first command that fails, and leaves that instance"
-                        + " deregistered. The next run starts with that instance.")
+                        + " deregistered. The next run starts with that instance. With exit code 0, every instance that"
+                        + " was listed at the start and is registered at the end has had the command.")
 class RollTargetGroup extends Tool {
     @Parameters(
             index = "0",
@@ -69,70 +77,116 @@ class RollTargetGroup extends Tool {
             throw new RollcallException(ExitCode.USAGE, "COMMAND is missing");
         }
         Rollcall rc = Rollcall.of(aws);
-        String name = group.contains("/") ? group : "tg/" + group;
-        // The members that an earlier run left out come first in this list.
-        List<Registration> members = rc.members(name);
-        if (members.isEmpty()) {
-            throw new RollcallException(ExitCode.CONFIG, group + " has no members");
-        }
-        List<String> leftOut =
-                rc.leftOut(name).stream().map(Registration::member).toList();
-        for (Registration member : members) {
-            if (!member.isHealthy() && !leftOut.contains(member.member())) {
-                throw new RollcallException(ExitCode.TEMPORARY, member + ": nothing was done");
-            }
-        }
-        Map<String, List<Registration>> instances = byInstance(members);
-        instances.forEach((id, listed) -> {
-            List<Registration> ports = currentPorts(rc, name, id, listed);
-            if (ports.isEmpty()) {
-                Log.of(name).warn("skipped, because it was deregistered during the roll", "member", id);
-            } else {
-                rc.whileOut(ports, timeout, () -> deploy(rc, id));
-            }
-        });
-        warnAboutNewInstances(rc, name, instances.keySet());
+        roll(rc, id -> deploy(rc, id));
         return ExitCode.OK;
     }
 
-    private static Map<String, List<Registration>> byInstance(List<Registration> members) {
-        return members.stream()
-                .collect(Collectors.groupingBy(Registration::id, LinkedHashMap::new, Collectors.toList()));
-    }
-
-    /** Adds the ports that were registered after the start. Returns an empty list if somebody has removed the instance. */
-    private static List<Registration> currentPorts(Rollcall rc, String name, String id, List<Registration> listed) {
-        try {
-            List<Registration> current = byInstance(rc.members(name)).getOrDefault(id, List.of());
-            if (current.stream().allMatch(one -> one.state() == State.DRAINING)
-                    && !byInstance(rc.leftOut(name)).containsKey(id)) {
-                return List.of();
+    /** Returns normally only if every instance that was listed at the start and is registered at the end has been deployed. */
+    void roll(Rollcall rc, Consumer<String> deploy) {
+        Listing start = read(rc);
+        checkAllInService(start);
+        // The instances that an earlier run left out come first.
+        Set<String> pending = start.ids();
+        while (!pending.isEmpty()) {
+            Listing now = read(rc);
+            Optional<String> next =
+                    pending.stream().filter(now::isRegisteredOrLeftOut).findFirst();
+            if (next.isEmpty()) {
+                warnAboutSkipped(pending, start, now);
+                return;
             }
+            String id = next.get();
+            checkProgram(commandFor(id).get(0));
+            // A port keeps its health from the start, so whileOut waits until it is in service again.
             Map<String, Registration> ports = new LinkedHashMap<>();
-            Stream.concat(listed.stream(), current.stream()).forEach(one -> ports.putIfAbsent(one.member(), one));
-            return List.copyOf(ports.values());
+            Stream.concat(start.ports(id), now.ports(id)).forEach(port -> ports.putIfAbsent(port.member(), port));
+            rc.whileOut(List.copyOf(ports.values()), timeout, () -> deploy.accept(id));
+            pending.remove(id);
+        }
+        try {
+            warnAboutSkipped(pending, start, Listing.of(rc, balancer()));
         } catch (RollcallException e) {
-            // whileOut retries, and does not register a member that somebody else has removed.
-            return listed;
+            Log.of(balancer())
+                    .warn("cannot check for instances that were registered during the roll: " + e.getMessage());
         }
     }
 
-    private static void warnAboutNewInstances(Rollcall rc, String name, Set<String> known) {
-        Log log = Log.of(name);
-        try {
-            rc.members(name).stream()
-                    .filter(one -> one.state() != State.DRAINING && !known.contains(one.id()))
-                    .map(Registration::id)
-                    .distinct()
-                    .forEach(id -> log.warn("skipped, because it was registered during the roll", "member", id));
-        } catch (RollcallException e) {
-            log.warn("cannot check for instances that were registered during the roll: " + e.getMessage());
+    /** The group at one moment. The members include those that an earlier run left out. */
+    private record Listing(List<String> leftOut, List<Registration> members) {
+        static Listing of(Rollcall rc, String name) {
+            return new Listing(
+                    rc.leftOut(name).stream().map(Registration::member).toList(), rc.members(name));
         }
+
+        Set<String> ids() {
+            return members.stream().map(Registration::id).collect(Collectors.toCollection(LinkedHashSet::new));
+        }
+
+        Stream<Registration> ports(String id) {
+            return members.stream().filter(member -> member.id().equals(id));
+        }
+
+        boolean isRegisteredOrLeftOut(String id) {
+            return ports(id).anyMatch(port -> port.state() != State.DRAINING || leftOut.contains(port.member()));
+        }
+    }
+
+    private String balancer() {
+        return group.contains("/") ? group : "tg/" + group;
+    }
+
+    private Listing read(Rollcall rc) {
+        long start = System.nanoTime();
+        return RetryPolicies.SERVICE.retry(
+                failure -> failure.isTransient()
+                        && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0,
+                Shutdown.byCode()::sleepUnlessStopped,
+                new OutageLog(Log.of(balancer())),
+                () -> Listing.of(rc, balancer()));
+    }
+
+    private void checkAllInService(Listing start) {
+        if (start.members().isEmpty()) {
+            throw new RollcallException(ExitCode.CONFIG, group + " has no members");
+        }
+        for (Registration member : start.members()) {
+            if (!member.isHealthy() && !start.leftOut().contains(member.member())) {
+                String when = member.state() == State.DRAINING
+                        ? "its drain has ended and no other roll is running"
+                        : "it is in service or has been deregistered";
+                throw new RollcallException(ExitCode.TEMPORARY, member + ": nothing was done; try again when " + when);
+            }
+        }
+    }
+
+    private static void checkProgram(String program) {
+        String path = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
+        if (Stream.of(path.split(":", -1))
+                .map(folder -> new File(folder.isEmpty() ? program : folder + "/" + program))
+                .noneMatch(file -> file.isFile() && file.canExecute())) {
+            String remedy = program.startsWith("-") ? "put options before TARGET_GROUP" : "check its path and its mode";
+            throw new RollcallException(
+                    ExitCode.TEMPORARY, "cannot start '" + program + "': not found or not executable; " + remedy);
+        }
+    }
+
+    private void warnAboutSkipped(Set<String> pending, Listing start, Listing end) {
+        Log log = Log.of(balancer());
+        pending.forEach(id -> log.warn("skipped, because it was deregistered during the roll", "member", id));
+        Set<String> added = end.ids();
+        added.removeAll(start.ids());
+        added.stream()
+                .filter(end::isRegisteredOrLeftOut)
+                .forEach(id -> log.warn("skipped, because it was registered during the roll", "member", id));
+    }
+
+    private List<String> commandFor(String id) {
+        return command.stream().map(word -> word.replace("{}", id)).toList();
     }
 
     private void deploy(Rollcall rc, String id) {
         try {
-            rc.run(command.stream().map(word -> word.replace("{}", id)).toArray(String[]::new));
+            rc.run(commandFor(id).toArray(String[]::new));
         } catch (RollcallException e) {
             throw new RollcallException(ExitCode.TEMPORARY, e.getMessage() + ": " + id + " stays out of " + group, e);
         }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.Balancer;
@@ -47,7 +49,11 @@ class ShippedScriptsTest {
     }
 
     private InProcess operator(String name, String... args) {
-        return InProcess.script(ToolRunner.root().resolve("examples/operator/" + name))
+        return script(ToolRunner.root().resolve("examples/operator/" + name), args);
+    }
+
+    private InProcess script(Path file, String... args) {
+        return InProcess.script(file)
                 .aws(aws.url())
                 .env("XDG_STATE_HOME", folder.toString())
                 .args("--aws-timeout=60s")
@@ -103,6 +109,107 @@ class ShippedScriptsTest {
         assertThat(api.state(SECOND)).isEqualTo(Balancer.State.ABSENT);
         assertThat(log).hasContent(FIRST + "\n10.0.0.3");
         assertThat(run.err()).contains("warning: skipped", "member=" + SECOND);
+    }
+
+    /** The second instance restarts under elb-presence, and is out from the first deregistration until the second. */
+    @Test
+    void aRollGivesItsTurnToAnInstanceThatWasOutForAWhile() {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND, "10.0.0.3", "10.0.0.4"));
+        AtomicInteger deregistrations = new AtomicInteger();
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets")) {
+                int count = deregistrations.incrementAndGet();
+                if (count == 1) {
+                    api.deregister(new Member(SECOND, 8080));
+                } else if (count == 2) {
+                    api.register(new Member(SECOND, 8080));
+                }
+            }
+        });
+        Path log = folder.resolve("log");
+
+        InProcess.Run run = operator("roll-target-group.java", "api", "sh", "-c", "echo {} >>" + log)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(log).hasContent(String.join("\n", FIRST, "10.0.0.3", SECOND, "10.0.0.4"));
+        assertThat(run.err()).doesNotContain("warning");
+    }
+
+    @Test
+    void aRollThatDoesNotStartSaysWhenToTryAgain() {
+        Balancer api = aws.ipTargetGroup("api").with(FIRST, SECOND).failHealthChecks(SECOND);
+        InProcess roll = operator("roll-target-group.java", "api", "true");
+
+        InProcess.Run unhealthy = roll.run();
+        api.deregister(new Member(SECOND, 8080));
+        InProcess.Run draining = roll.run();
+
+        assertThat(List.of(unhealthy.exit(), draining.exit())).containsOnly(75);
+        assertThat(unhealthy.err()).contains(SECOND, "nothing was done; try again when it is in service");
+        assertThat(draining.err()).contains(SECOND, "nothing was done; try again when its drain has ended");
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+    }
+
+    @Test
+    void aRollDrainsNothingForACommandThatCannotBeStarted() throws IOException {
+        instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        Path notExecutable = Files.writeString(folder.resolve("deploy"), "#!/bin/sh\n");
+
+        for (String program : List.of("--timeout", "no-such-command", notExecutable.toString(), folder + "", "./{}")) {
+            InProcess.Run run = operator("roll-target-group.java", "api", program, "20m", "true")
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(75);
+            assertThat(run.err()).contains("cannot start '" + program.replace("{}", FIRST) + "'");
+            assertThat(aws.calls("DeregisterTargets")).as("%s", run).isEmpty();
+            assertThat(run.err().contains("put options before")).isEqualTo(program.equals("--timeout"));
+        }
+    }
+
+    @Test
+    void aRollRunsACommandWhoseNameContainsTheInstance() throws IOException {
+        instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        Path log = folder.resolve("log");
+        for (String id : List.of(FIRST, SECOND)) {
+            Programs.write(folder.resolve("deploy-" + id), "#!/bin/sh\necho " + id + " >>" + log + "\n");
+        }
+
+        InProcess.Run run =
+                operator("roll-target-group.java", "api", folder + "/deploy-{}").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(log).hasContent(FIRST + "\n" + SECOND);
+    }
+
+    @Test
+    void aRollRetriesAFailedReadUntilItsTimeout() {
+        instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        aws.fail("DescribeTargetHealth", "ServiceUnavailable", 2);
+
+        InProcess.Run retried = operator("roll-target-group.java", "--aws-retries=0", "api", "true")
+                .run();
+        aws.fail("DescribeTargetHealth", "ServiceUnavailable", Duration.ofDays(1));
+        InProcess.Run givenUp = operator("roll-target-group.java", "--aws-retries=0", "--timeout=1s", "api", "true")
+                .run();
+
+        assertThat(retried.exit()).as("%s", retried).isZero();
+        assertThat(givenUp.exit()).as("%s", givenUp).isEqualTo(69);
+    }
+
+    @Test
+    void aCopyOfTheRollOfAnEarlierReleaseWorksWithThisLibrary() throws IOException {
+        Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        String name = "roll-target-group.java";
+        Path copy = Files.writeString(folder.resolve(name), Release.V0_6_0.file("examples/operator/" + name));
+        Path log = folder.resolve("log");
+        assertThat(script(copy, "api", "false").run().exit()).isEqualTo(75);
+
+        InProcess.Run run = script(copy, "api", "sh", "-c", "echo {} >>" + log).run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(log).hasContent(FIRST + "\n" + SECOND);
+        assertThat(api.registered()).hasSize(2);
     }
 
     @Test

@@ -180,11 +180,11 @@ class OperatorTest {
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
         registerTargets(api, ids);
 
-        Run run = script("roll-target-group.java", api, "no-such-command", "{}").run();
+        Run run = script("roll-target-group.java", api, "false", "{}").run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
         assertThat(moto.targets(api)).hasSize(1);
-        assertThat(run.err()).contains("no-such-command").contains("stays out of " + api);
+        assertThat(run.err()).contains("false exited with 1").contains("stays out of " + api);
     }
 
     @Test
@@ -193,7 +193,7 @@ class OperatorTest {
         String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
         registerTargets(api, List.of(id));
         try (AwsProxy aws = AwsProxy.before(moto)) {
-            aws.answer("DescribeTargetHealth", 4, AwsProxy.targetHealth(id, 8080, "healthy", "", ""))
+            aws.answer("DescribeTargetHealth", 5, AwsProxy.targetHealth(id, 8080, "healthy", "", ""))
                     .answer(
                             "DescribeTargetHealth",
                             AwsProxy.ALWAYS,
