@@ -59,8 +59,12 @@ public final class Rollcall implements AutoCloseable {
     }
 
     private Rollcall(ScriptOptions options) {
+        this(options, new Clients(options));
+    }
+
+    Rollcall(ScriptOptions options, Clients clients) {
         this.options = options;
-        this.clients = new Clients(options);
+        this.clients = clients;
     }
 
     /**

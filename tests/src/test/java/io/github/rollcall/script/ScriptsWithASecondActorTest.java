@@ -9,6 +9,7 @@ import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,14 +20,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Rolls three instances while a second actor makes one ordinary change, after each request and in each block in turn. The short form
- * tries a sample of the steps, which is the same in every run.
+ * Rolls three instances while a second actor makes one ordinary change, after each request and in each block in turn. The actor
+ * can also undo its change some steps later. The short form tries a sample of the steps, which is the same in every run.
  */
 class ScriptsWithASecondActorTest {
     private static final List<String> INSTANCES = List.of("i-1", "i-2", "i-3");
@@ -37,8 +41,14 @@ class ScriptsWithASecondActorTest {
     /** No script can notice a change that is more recent than the lag of its last read. */
     private static final Duration UNNOTICED = LONGEST_LAG.plusSeconds(1);
 
+    private static final int NEVER = Integer.MAX_VALUE;
+
+    private static ShippedRoll shipped;
+
     enum Roll {
-        /** Lists the members once, as {@code roll-target-group.java} does. */
+        /** Runs {@code roll-target-group.java}, which reads the group before each instance. */
+        SHIPPED,
+        /** Lists the members once, and passes each to {@code whileOut}. */
         WHILE_OUT,
         /** Lists the members once, and passes each to {@code takeOut} and {@code putBack}. */
         THREE_CALLS,
@@ -46,16 +56,20 @@ class ScriptsWithASecondActorTest {
         BY_INSTANCE;
 
         void run(ScriptRegistrations rc, Consumer<String> patch) {
-            for (Registration member : rc.members("tg/api")) {
-                switch (this) {
-                    case WHILE_OUT -> rc.whileOut(List.of(member), TIMEOUT, () -> patch.accept(member.id()));
-                    case BY_INSTANCE -> rc.whileOut(member.id(), TIMEOUT, () -> patch.accept(member.id()));
-                    case THREE_CALLS -> {
+            switch (this) {
+                case SHIPPED -> shipped.run(rc, "api", TIMEOUT, patch);
+                case WHILE_OUT ->
+                    rc.members("tg/api")
+                            .forEach(member -> rc.whileOut(List.of(member), TIMEOUT, () -> patch.accept(member.id())));
+                case BY_INSTANCE ->
+                    rc.members("tg/api")
+                            .forEach(member -> rc.whileOut(member.id(), TIMEOUT, () -> patch.accept(member.id())));
+                case THREE_CALLS ->
+                    rc.members("tg/api").forEach(member -> {
                         rc.takeOut(List.of(member), TIMEOUT);
                         patch.accept(member.id());
                         rc.putBack(List.of(member), TIMEOUT);
-                    }
-                }
+                    });
             }
         }
     }
@@ -72,33 +86,54 @@ class ScriptsWithASecondActorTest {
     @TempDir
     private Path folder;
 
+    @BeforeAll
+    static void compile(@TempDir Path classes) throws IOException, ClassNotFoundException {
+        shipped = new ShippedRoll(classes);
+    }
+
+    @AfterAll
+    static void unload() throws IOException {
+        shipped.close();
+    }
+
+    /** The shipped script does not start while a member is draining. */
     static Stream<Arguments> scenes() {
-        return Stream.of(Roll.values())
-                .flatMap(roll -> Stream.of(Change.values()).map(change -> Arguments.of(roll, change)));
+        return Stream.of(Roll.values()).flatMap(roll -> Stream.of(Change.values())
+                .filter(change -> roll != Roll.SHIPPED || change != Change.REGISTER_A_DRAINING_MEMBER)
+                .map(change -> Arguments.of(roll, change)));
     }
 
     @ParameterizedTest
     @MethodSource("scenes")
     void theGuaranteesHoldWheneverTheChangeIsMade(Roll roll, Change change) {
         int step = 1;
-        while (play(roll, change, step)) {
+        while (play(roll, change, step, NEVER)) {
             step += Tier.size(roll == Roll.BY_INSTANCE ? 23 : 11, 1);
         }
         assertThat(step).isGreaterThan(20);
     }
 
+    @ParameterizedTest
+    @CsvSource({"DEREGISTER, 3", "DEREGISTER, 10", "DEREGISTER, 25", "REGISTER, 3", "FAIL_THE_OTHER_MEMBERS, 10"})
+    void theGuaranteesOfTheShippedRollHoldIfTheChangeIsUndone(Change change, int stepsUntilUndo) {
+        int step = 1;
+        while (play(Roll.SHIPPED, change, step, stepsUntilUndo)) {
+            step += Tier.size(7, 1);
+        }
+        assertThat(step).isGreaterThan(20);
+    }
+
     /** Returns false if the roll has fewer steps. The step is also the seed of the lag and the jitter. */
-    private boolean play(Roll roll, Change change, int step) {
+    private boolean play(Roll roll, Change change, int step, int stepsUntilUndo) {
         try (SimulatedScripts world = new SimulatedScripts(folder.resolve("step" + step), step)) {
-            Fleet fleet = new Fleet(world, roll, change, step);
+            Fleet fleet = new Fleet(world, roll, change, step, stepsUntilUndo);
 
             Result first = world.run(rc -> roll.run(rc, fleet::patch));
 
             String scene = "step " + step + ", first run: " + first;
             fleet.assertOutcome(first, scene);
             if (first.exit() != 0 && !fleet.isDeleted) {
-                INSTANCES.forEach(fleet.api::passHealthChecks);
-                world.simulation.sleep(TIMEOUT);
+                fleet.awaitSecondRun();
 
                 Result second = world.run(rc -> roll.run(rc, fleet::patch));
 
@@ -120,19 +155,23 @@ class ScriptsWithASecondActorTest {
         private final Balancer web;
         private final Map<String, State> lastStates = new HashMap<>();
         private final Set<String> patched = new HashSet<>();
+        private final List<String> patchedInThisRun = new ArrayList<>();
         private final List<String> violations = new ArrayList<>();
         private Duration changedAt = Duration.ofDays(-1);
         private boolean mustStayOut;
         private boolean mayBeOut;
         private boolean isDeleted;
+        private boolean isUndone;
         private boolean isNewSinceTheSearch;
         private int steps;
+        private int stepsUntilUndo;
 
-        Fleet(SimulatedScripts world, Roll roll, Change change, int changeStep) {
+        Fleet(SimulatedScripts world, Roll roll, Change change, int changeStep, int stepsUntilUndo) {
             this.world = world;
             this.roll = roll;
             this.change = change;
             this.changeStep = changeStep;
+            this.stepsUntilUndo = stepsUntilUndo;
             StrictAws aws = world.aws.withoutLimits().lag(Duration.ZERO, LONGEST_LAG);
             api = aws.targetGroup("api").with("i-1", "i-2", "i-3").deregistrationDelay(Duration.ofSeconds(20));
             web = aws.classic("web").with("i-1", "i-2", "i-3").deregistrationDelay(Duration.ofSeconds(40));
@@ -172,11 +211,21 @@ class ScriptsWithASecondActorTest {
                         && INSTANCES.stream().noneMatch(id -> api.state(id) == State.HEALTHY)) {
                     violations.add("the last healthy member was deregistered at " + call.time());
                 }
+                if (roll == Roll.SHIPPED) {
+                    patchedInThisRun.stream()
+                            .filter(id -> lastStates.get(id) != State.HEALTHY && !isTouchedByTheActor(id))
+                            .forEach(id ->
+                                    violations.add(id + " was not in service at the next drain, at " + call.time()));
+                }
             }
             if (mustStayOut && api.state(CHANGED).isRegistered()) {
                 violations.add("the removal of " + CHANGED + " was undone at " + call.time());
                 mustStayOut = false;
             }
+        }
+
+        private boolean isTouchedByTheActor(String id) {
+            return steps >= changeStep && id.equals(CHANGED.id()) != (change == Change.FAIL_THE_OTHER_MEMBERS);
         }
 
         private void step() {
@@ -201,8 +250,36 @@ class ScriptsWithASecondActorTest {
                         isDeleted = true;
                     }
                 }
+            } else if (steps - changeStep == stepsUntilUndo) {
+                undo();
             }
             noteStates();
+        }
+
+        private void undo() {
+            isUndone = true;
+            changedAt = world.aws.elapsed();
+            switch (change) {
+                case DEREGISTER -> {
+                    mustStayOut = false;
+                    api.register(CHANGED);
+                }
+                case REGISTER, REGISTER_A_DRAINING_MEMBER -> {
+                    // If the roll has taken the member out itself, it may put the member back.
+                    mayBeOut = true;
+                    api.deregister(CHANGED);
+                }
+                case FAIL_THE_OTHER_MEMBERS -> INSTANCES.forEach(api::passHealthChecks);
+                case DELETE_THE_TARGET_GROUP -> throw new IllegalArgumentException("a deletion cannot be undone");
+            }
+        }
+
+        /** Lets the fleet recover. The actor leaves the second run alone. */
+        void awaitSecondRun() {
+            stepsUntilUndo = NEVER;
+            patchedInThisRun.clear();
+            INSTANCES.forEach(api::passHealthChecks);
+            world.simulation.sleep(TIMEOUT);
         }
 
         void patch(String id) {
@@ -214,12 +291,19 @@ class ScriptsWithASecondActorTest {
                 violations.add("the block started while " + id + " was not drained");
             }
             patched.add(id);
+            patchedInThisRun.add(id);
             step();
             world.simulation.sleep(Duration.ofSeconds(30));
         }
 
         void assertOutcome(Result run, String scene) {
             assertThat(violations).as(scene).isEmpty();
+            assertThat(patchedInThisRun).as(scene).doesNotHaveDuplicates();
+            if (roll == Roll.SHIPPED && run.exit() == 0 && !isChangeUnnoticed()) {
+                assertThat(api.registered())
+                        .as("every registered instance has had the command; %s", scene)
+                        .allMatch(member -> patchedInThisRun.contains(member.id()));
+            }
             if (steps < changeStep) {
                 assertThat(run.exit()).as(scene).isZero();
             }
@@ -229,7 +313,9 @@ class ScriptsWithASecondActorTest {
                         && (isExcused || api.state(id).isRegistered());
                 if (run.exit() == 0) {
                     assertThat(isBack).as("%s is back; %s", id, scene).isTrue();
-                    assertThat(isExcused || patched.contains(id))
+                    assertThat(isExcused
+                                    || patched.contains(id)
+                                    || (id.equals(CHANGED.id()) && isUndone && isChangeUnnoticed()))
                             .as("%s is patched; %s", id, scene)
                             .isTrue();
                 } else if (!isBack) {

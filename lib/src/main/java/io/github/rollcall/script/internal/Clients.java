@@ -23,6 +23,12 @@ public final class Clients implements AutoCloseable {
         this.options = options;
     }
 
+    /** Uses the given registrations, which can run on another clock. */
+    public Clients(ScriptOptions options, ScriptRegistrations registrations) {
+        this.options = options;
+        this.registrations = registrations;
+    }
+
     public synchronized AwsClients aws() {
         if (aws == null) {
             aws = options.aws().clients();
