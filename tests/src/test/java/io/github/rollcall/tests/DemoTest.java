@@ -102,6 +102,7 @@ class DemoTest {
         assertThat(shown("etcd-aws-cluster: "))
                 .contains(members)
                 .contains("verdict new", "verdict eject", "verdict join", "restore done");
+        assertThat(withoutVaryingValues(demo.out())).containsSubsequence(linesInTheReadme());
 
         awaitPart(5);
         if (demo.out().contains("Docker                   not available")) {
@@ -141,6 +142,22 @@ class DemoTest {
         assertThat(demo.exit()).as("%s", demo).isZero();
         assertThat(demo.out()).doesNotContain("\033", "this part failed");
         assertNothingIsLeft(started);
+    }
+
+    /** Returns the lines of the demo's output that the README shows. */
+    private static List<String> linesInTheReadme() throws IOException {
+        return Files.readString(ToolRunner.root().resolve("README.md"))
+                .replaceFirst("(?s).*?```text\n(.*?)```.*", "$1")
+                .lines()
+                .map(DemoTest::withoutVaryingValues)
+                .filter(line -> !line.equals("..."))
+                .toList();
+    }
+
+    private static String withoutVaryingValues(String output) {
+        return output.replaceAll("i-[0-9a-f]{17}|after=\\S+", "VALUE")
+                .replaceAll("\\s+", " ")
+                .strip();
     }
 
     /** Runs the tutorial's commands for the demo in one shell, with the variables that the demo has printed. */
