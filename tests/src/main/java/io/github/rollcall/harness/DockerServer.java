@@ -80,9 +80,25 @@ public final class DockerServer implements AutoCloseable {
         return new DockerServer(false, more).withImage();
     }
 
-    /** One whose containers may have this machine's network, by {@code --network host}, and no other. */
+    /**
+     * One whose containers may have this machine's network, by {@code --network host}, and no other.
+     *
+     * @throws IllegalStateException if an installed Docker has its bridge on this network
+     */
     public static DockerServer startOnThisNetwork() {
+        if (hasDockerBridge()) {
+            throw new IllegalStateException(
+                    "a second dockerd on this network would delete the bridge docker0: use a machine without Docker");
+        }
         return start(NO_BRIDGE);
+    }
+
+    private static boolean hasDockerBridge() {
+        try (Stream<String> interfaces = Files.lines(Path.of("/proc/net/dev"))) {
+            return interfaces.anyMatch(line -> line.strip().startsWith("docker0:"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Podman with Docker's API in place of dockerd, where tests/servers has fetched the newest; asked by the docker command, too. */
@@ -124,7 +140,7 @@ public final class DockerServer implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().put("PATH", path());
+        setEnvironment(builder);
         builder.environment().put("LD_LIBRARY_PATH", libraries());
         try {
             Servers.delete(folder.resolve(podman ? "run" : "exec"));
@@ -144,9 +160,27 @@ public final class DockerServer implements AutoCloseable {
                 });
     }
 
+    /** Sets the PATH, and removes the caller's settings for an installed Docker. */
+    private static void setEnvironment(ProcessBuilder builder) {
+        builder.environment().keySet().removeIf(name -> name.startsWith("DOCKER_"));
+        builder.environment().put("PATH", path());
+    }
+
+    /**
+     * Hides the host's {@code /run} and {@code /etc/docker} from the daemon. Otherwise it would use the containerd and the settings
+     * of an installed Docker, and it would expect systemd to manage its control groups.
+     */
     private List<String> dockerd() {
+        String start =
+                """
+                ip link set lo up || exit
+                for folder in /run /etc/docker; do
+                  [ ! -d "$folder" ] || mount -t tmpfs -o mode=755 none "$folder" || exit
+                done
+                exec dockerd "$@"
+                """;
         return List.of(
-                "ip link set lo up || exit; exec dockerd \"$@\"",
+                start,
                 "sh",
                 "--host",
                 host(),
@@ -272,7 +306,7 @@ public final class DockerServer implements AutoCloseable {
     private String run(List<String> command) {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectInput(Path.of("/dev/null").toFile());
-        builder.environment().put("PATH", path());
+        setEnvironment(builder);
         builder.environment().put("HOME", folder.toString());
         try {
             Path err = Files.createTempFile(folder, "docker", ".err");
