@@ -88,7 +88,7 @@ final class Guest implements Guide.Machine, AutoCloseable {
             ExecStopPost=ip link set eth0 down
             """;
 
-    private final Path folder = Files.createTempDirectory("rollcall-guest");
+    private final Path folder = GuestFolder.create();
     private final NetworkNamespace network = new NetworkNamespace();
     private final Path group;
     private final String address;
