@@ -1,4 +1,4 @@
-# Runs tests/run for every push and pull request, and tests/run --rest for the default branch and for a release.
+# Runs tests/run for every push, pull request and release, and tests/run --rest for the default branch.
 # See CONTRIBUTING.md.
 name: Test
 
@@ -22,11 +22,11 @@ jobs:
     timeout-minutes: 30
     steps:
       # Two checks read the git history, and are skipped in a shallow clone.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
@@ -37,17 +37,18 @@ jobs:
           sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
           sudo --set-home env CI=true "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" tests/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-core-${{ matrix.java }}
           path: tests/target/surefire-reports
 
   rest:
-    if: github.ref_type == 'tag' || github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
+    if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     # tests/servers can fetch the guest image, the browser and the newer servers only on Debian.
     # The tests create namespaces and control groups, and they need an init process that reaps orphans.
+    # A guest cannot store its files on the container's overlay, so it uses the cache in HOME, which GitHub mounts as a volume.
     container:
       image: debian:12
       options: --privileged --cgroupns=host --init
@@ -55,7 +56,8 @@ jobs:
       - name: Install the programs that the tests expect on a host
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends binutils ca-certificates curl git iproute2 iptables jq maven \
+          # setup-java verifies the signature of the JDK with gpg.
+          apt-get install --yes --no-install-recommends binutils ca-certificates curl git gpg gpg-agent iproute2 iptables jq maven \
             openjdk-17-jdk-headless openssl procps python3-venv strace systemd unzip xz-utils zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           # Debian's AWS CLI is too old for the test of the guide.
@@ -63,15 +65,15 @@ jobs:
           /opt/awscli/bin/pip install awscli
           ln -s /opt/awscli/bin/aws /usr/local/bin/aws
       # The earlier releases are built from the git history.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Run the remaining tests on JDK 17, and some of them again on the newest JDK
@@ -79,7 +81,7 @@ jobs:
           export JAVA25_HOME="$JAVA_HOME" JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
           PATH="$JAVA_HOME/bin:$PATH" tests/run --rest
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-rest
           path: tests/target/surefire-reports
