@@ -271,7 +271,8 @@ public final class DockerServer implements AutoCloseable {
 
     /** Runs the docker command. @return what it has printed */
     public String docker(String... args) {
-        List<String> command = new ArrayList<>(List.of("docker", "-H", host()));
+        // Java searches its own PATH for a program, but env searches the PATH that includes the fetched client.
+        List<String> command = new ArrayList<>(List.of("env", "docker", "-H", host()));
         command.addAll(List.of(args));
         return run(command);
     }

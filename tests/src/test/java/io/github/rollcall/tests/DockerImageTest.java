@@ -146,7 +146,7 @@ class DockerImageTest {
 
     /** The daemon's log goes to standard error, which the docker command keeps apart. */
     private static String log(DockerServer docker) {
-        Run logs = ToolRunner.command("docker", "-H", docker.host(), "logs", "presence")
+        Run logs = ToolRunner.command("env", "docker", "-H", docker.host(), "logs", "presence")
                 .env("PATH", DockerServer.path())
                 .run();
         return logs.err();
