@@ -324,10 +324,17 @@ class BootstrapTest {
                 .env("PATH", noMaven + ":" + pathOf("unshare"))
                 // As in cloud-init.
                 .env("HOME", null)
+                .env("XDG_CACHE_HOME", cacheOutsideTheUsersHome())
                 .run();
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(run.out()).matches(VERSION_LINE);
+    }
+
+    /** Returns the folder with the warm cache, or null if ./jbang must find that folder by the password file. */
+    private static String cacheOutsideTheUsersHome() {
+        Path cache = Servers.cache().getParent();
+        return cache.equals(Path.of(System.getProperty("user.home"), ".cache")) ? null : cache.toString();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -213,9 +214,9 @@ class DemoTest {
                 .under(nobody)
                 .env("TERM", "xterm")
                 .env("PATH", pathOfQuickTools(bin))
-                .env("XDG_CACHE_HOME", Objects.requireNonNullElse(System.getenv("XDG_CACHE_HOME"), home + "/.cache"))
+                .env("XDG_CACHE_HOME", Servers.cache().getParent().toString())
                 .env("JBANG_DIR", Objects.requireNonNullElse(System.getenv("JBANG_DIR"), home + "/.jbang"))
-                .env("JBANG_REPO", Objects.requireNonNullElse(System.getenv("JBANG_REPO"), home + "/.m2/repository"))
+                .env("JBANG_REPO", Servers.repository().toString())
                 .env("HOME", elsewhere.toString())
                 .startWithOpenInput();
         // moto runs, and three tools.

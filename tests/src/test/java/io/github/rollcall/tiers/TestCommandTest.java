@@ -8,6 +8,7 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,17 +21,27 @@ class TestCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LANG=xx_XX.UTF-8", "LC_ALL=C", "LC_CTYPE=POSIX", "LC_TIME=xx_XX.UTF-8"})
     void mavenGetsTheSameLocaleFromEveryCaller(String setting, @TempDir Path bin) throws IOException {
-        // This stand-in fails, so tests/run stops at its first call of Maven.
-        Programs.write(bin.resolve("mvn"), "#!/bin/sh\nenv | grep -E '^(LANG|LC_)'\nexit 3\n");
-
-        Run run = ToolRunner.command(
-                        "env", setting, ToolRunner.root().resolve("tests/run").toString(), "--mutations")
-                .env("PATH", bin + ":" + System.getenv("PATH"))
-                .run();
-
-        assertThat(run.exit()).as("%s", run).isEqualTo(3);
-        assertThat(run.err().lines().filter(line -> line.matches("(LANG|LC_).*")))
+        assertThat(environmentOfMaven(bin, setting))
+                .filteredOn(variable -> variable.matches("(LANG|LC_).*"))
                 .containsExactly("LANG=C.UTF-8");
+    }
+
+    @Test
+    void jbangUsesTheRepositoryInHomeAlsoIfThePasswordFileHasAnotherHome(@TempDir Path home) throws IOException {
+        assertThat(environmentOfMaven(home, "HOME=" + home)).contains("JBANG_REPO=" + home + "/.m2/repository");
+    }
+
+    /** Returns the variables that Maven and the tests inherit if the caller of tests/run sets one variable. */
+    private static List<String> environmentOfMaven(Path bin, String setting) throws IOException {
+        // This stand-in fails, so tests/run stops at its first call of Maven.
+        Programs.write(bin.resolve("mvn"), "#!/bin/sh\nenv\nexit 3\n");
+        String command = ToolRunner.root().resolve("tests/run").toString();
+        Run run = ToolRunner.command("env", setting, command, "--mutations")
+                .env("PATH", bin + ":" + System.getenv("PATH"))
+                .env("JBANG_REPO", null)
+                .run();
+        assertThat(run.exit()).as("%s", run).isEqualTo(3);
+        return run.err().lines().toList();
     }
 
     @Test
