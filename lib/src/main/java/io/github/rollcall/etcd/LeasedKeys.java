@@ -5,8 +5,8 @@ import static java.util.Collections.min;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class LeasedKeys {
     private final Duration lookEvery;
     private final Owner owner;
     /** There are to be several attempts before a lease is lost. */
-    private final RetryPolicies retry;
+    private final Backoff retry;
 
     private final AtomicLong losses = new AtomicLong();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -148,9 +148,10 @@ public final class LeasedKeys {
         this.ttl = ttl;
         this.lookEvery = min(List.of(lookEvery, ttl.dividedBy(3)));
         this.owner = owner;
-        this.retry = new RetryPolicies(
+        this.retry = new Backoff(
                 min(List.of(Duration.ofSeconds(1), ttl.dividedBy(20))),
-                min(List.of(Duration.ofSeconds(10), ttl.dividedBy(6))));
+                min(List.of(Duration.ofSeconds(10), ttl.dividedBy(6))),
+                1);
     }
 
     /** These keys, with these values, from now on, and no others. Where they are the same as before nothing is written. */
@@ -247,7 +248,7 @@ public final class LeasedKeys {
         // That is an answer: the keys are not to wait as long as for an etcd that is silent.
         failures = isLost ? 1 : failures + 1;
         // At the end there is little time.
-        retryAt = etcd.timeline.instant().plus(retry.delay(closed ? 1 : failures));
+        retryAt = etcd.timeline.instant().plus(retry.delay(closed ? 1 : failures, etcd.timeline.random()));
         if (isLost) {
             losses.incrementAndGet();
             log.info("lease lost, getting a new one", "id", Long.toHexString(id()), "cause", failure.getMessage());

@@ -175,11 +175,18 @@ class ThrottledFleetTest {
     @Test
     void aSignalEndsTheWait() {
         Shutdown[] shutdown = new Shutdown[1];
+        int[] askedBeforeSignal = new int[1];
         shutdown[0] = new Shutdown(
-                clock::nanoTime, (time, stopped) -> shutdown[0].signalled("TERM", Log.of("test")), c -> {});
+                clock::nanoTime,
+                (time, stopped) -> {
+                    askedBeforeSignal[0] = asked;
+                    shutdown[0].signalled("TERM", Log.of("test"));
+                },
+                c -> {});
 
         assertThat(run(ALWAYS, shutdown[0], "--on-error", "run", "elb", "web")).isEqualTo(143);
-        assertThat(asked).isOne();
+        // If the jitter draws a delay of zero, another request precedes the first wait.
+        assertThat(asked).isPositive().isEqualTo(askedBeforeSignal[0]);
 
         isInDoubt = true;
         instance = "i-2";
