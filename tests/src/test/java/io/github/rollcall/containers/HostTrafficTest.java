@@ -48,6 +48,7 @@ class HostTrafficTest {
     private SimulatedPresence.Run run;
     private boolean isInSync = true;
     private int closings;
+    private int observers;
     private int noticeChanges;
 
     @AfterEach
@@ -59,7 +60,7 @@ class HostTrafficTest {
         run = new SimulatedPresence(simulation, aws, hooks).startOther(instance, (lifecycle, process) -> {
             traffic = new HostTraffic(
                     new Draining(lifecycle, Optional.empty(), hooks.contains("join"), LINGER, ofMinutes(10), TTL),
-                    () -> new KeyObserver(new AwsMemberSource(aws.clients("i-1", 2)), (kind, name) -> Optional.empty()),
+                    this::newObserver,
                     () -> isInSync,
                     () -> {
                         closings++;
@@ -71,6 +72,11 @@ class HostTrafficTest {
             return traffic.run(Monitoring.none());
         });
         simulation.sleep(ofSeconds(1));
+    }
+
+    private KeyObserver newObserver() {
+        observers++;
+        return new KeyObserver(new AwsMemberSource(aws.clients("i-1", 2)), (kind, name) -> Optional.empty());
     }
 
     private static Set<MemberKey> members(Integer... ports) {
@@ -138,6 +144,21 @@ class HostTrafficTest {
         api.deregister(new Member("i-1", 80));
 
         assertThat(completesAHookWithin(ofMinutes(2))).isTrue();
+    }
+
+    /** The early lookup reveals a key that names no load balancer while there is time to correct it. */
+    @ParameterizedTest
+    @CsvSource({"--termination-hook drain, 1", "--leave-on spot, 0"})
+    void aLoadBalancerIsLookedUpOnceIfAHookWillNeedIt(String options, int lookups) {
+        start(options);
+        publish();
+        simulation.sleep(ofMinutes(1));
+        assertThat(observers).as("while no member is announced").isZero();
+
+        publish(80);
+        simulation.sleep(ofMinutes(10));
+
+        assertThat(aws.calls("DescribeTargetGroups")).hasSize(lookups);
     }
 
     @Test

@@ -61,6 +61,24 @@ class TerminationPlanTest implements TerminationPlan.Actions {
         assertThat(isReleasedAt(3600)).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "DONE, releasing the instance without removing its member",
+        "FAILED, error: releasing the instance without a final backup: --leave-timeout has expired",
+        "ETCD_DOWN, error: releasing the instance without a final backup: the local etcd does not respond"
+    })
+    void theLogTellsWhetherAReleasedMemberWasBackedUp(Saved result, String message) {
+        saved = result;
+
+        String log = InProcess.logOf(() -> {
+            assertThat(isReleasedAt(0)).isFalse();
+            assertThat(isReleasedAt(2)).isFalse();
+            assertThat(isReleasedAt(3600)).isTrue();
+        });
+
+        assertThat(log).containsOnlyOnce("this is the last member").contains(message);
+    }
+
     @Test
     void aBrokenMemberDelaysAnEmptyGroupForOneMinute() {
         isScaledToZero = true;
