@@ -44,7 +44,10 @@ public final class GitHubStandIn implements AutoCloseable {
     private static final Pattern ASSET = Pattern.compile("release-assets.githubusercontent.com/([^/]+)/([^/]+)");
     private static final Pattern RAW = Pattern.compile("raw.githubusercontent.com/" + REPOSITORY + "/([^/]+)/(.+)");
 
-    /** Keeps each release in a folder. With the file {@code immutable}, a published release accepts no files. */
+    /**
+     * Keeps each release in a folder. With the file {@code immutable}, a published release accepts no files. With the file
+     * {@code unlisted}, listing the releases fails. As on GitHub, a stable release becomes the latest unless the request says no.
+     */
     private static final String GH =
             """
             #!/bin/sh -e
@@ -57,7 +60,13 @@ public final class GitHubStandIn implements AutoCloseable {
               'view '*) [ -d "$release" ]; if [ -e "$release/.draft" ]; then echo true; else echo false; fi ;;
               'create --draft '*) mkdir "$release"; touch "$release/.draft" ;;
               'upload --clobber '*) [ -e "$release/.draft" ] || [ ! -e "$releases/immutable" ]; shift; cp "$@" "$release" ;;
-              'edit --draft=false') rm "$release/.draft"; echo "$tag" >"$releases/latest" ;;
+              'edit '*--prerelease=true*--latest=true*) exit 1 ;;
+              'edit --draft=false'*--prerelease=true*) mv "$release/.draft" "$release/.prerelease" ;;
+              'edit --draft=false'*--latest=false*) rm "$release/.draft" ;;
+              'edit --draft=false'*) rm "$release/.draft"; echo "$tag" >"$releases/latest" ;;
+              'list --exclude-pre-releases '*)
+                [ "$tag" = --exclude-drafts ]; cd "$releases"; [ ! -e unlisted ]
+                for tag in *; do [ ! -d "$tag" ] || [ -e "$tag/.draft" ] || [ -e "$tag/.prerelease" ] || echo "$tag"; done ;;
               *) exit 1 ;;
             esac
             """;

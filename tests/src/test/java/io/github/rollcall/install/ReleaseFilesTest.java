@@ -64,7 +64,7 @@ class ReleaseFilesTest {
                 "%s; for file in %s; do mkdir -p %3$s; echo old > %3$s/$file; done".formatted(setting, state, release));
         GitScene.sh(
                 folder,
-                "git init -q; cp '%s/pom.xml' .; mkdir dist; echo new | tee dist/bundle dist/SHA256SUMS"
+                "git init -q; git remote add origin .; cp '%s/pom.xml' .; mkdir dist; echo new | tee dist/bundle dist/SHA256SUMS"
                         .formatted(ROOT));
         Programs.write(folder.resolve("jbang"), "#!/bin/sh\n");
 

@@ -81,6 +81,31 @@ class ReleaseWorkflowTest {
 
     @Test
     @Tag(Tier.LONG)
+    void theScriptOfALowerVersionFindsItsLibraryInTheCatalogOfAHigherVersion() throws IOException {
+        GitScene.sh(
+                folder,
+                """
+                git init -q -b catalog higher; cd higher; mkdir scripts
+                echo '//DEPS io.github.rollcall:rollcall:99.0.0' >scripts/ElbPresence.java
+                sha256sum scripts/* >SHA256SUMS
+                git add -A; git -c user.name=Test -c user.email=test@example.com commit -q -m higher; git push -q %s catalog
+                """
+                        .formatted(github.repository()));
+
+        maintainer.release(bundles);
+
+        String userData = Files.readString(github.release(Maintainer.TAG).resolve("clustercron-paste.yaml"));
+        Stranger user = new Stranger("user");
+        Files.writeString(
+                user.home.resolve("ClusterCron.java"),
+                userData.substring(userData.indexOf("      ///usr"), userData.indexOf("  - path: /opt/rollcall/jbang-"))
+                        .replaceAll("(?m)^ {6}", ""));
+        assertThat(user.types("jbang ClusterCron.java --version")).startsWith("clustercron " + ToolRunner.version());
+        assertThat(user.types("curl -fsSL " + RAW + "scripts/ElbPresence.java")).contains("rollcall:99.0.0");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
     void copiedScriptsAndOperatorScriptsRun() throws IOException {
         maintainer.release(bundles);
 
