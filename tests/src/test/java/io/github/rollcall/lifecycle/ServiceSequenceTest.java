@@ -62,6 +62,9 @@ class ServiceSequenceTest {
     private boolean hasCrashed;
     private boolean hasExited;
 
+    /** If this is set, every recheck fails with this {@link ScriptedHealth#error}. */
+    private String recheckFault = "";
+
     /** The next recheck returns this state. */
     private Route.State recheck = Route.State.ABSENT;
 
@@ -150,9 +153,17 @@ class ServiceSequenceTest {
 
         @Override
         public State recheck(Period period) {
+            ScriptedHealth.error(recheckFault).ifPresent(error -> {
+                throw error;
+            });
             State state = recheck;
             recheck = State.ABSENT;
             return state;
+        }
+
+        @Override
+        public void repeatWithdrawal(Period period) {
+            note("repeat");
         }
 
         @Override
@@ -212,6 +223,9 @@ class ServiceSequenceTest {
             case "standby" -> targetState = "Standby";
             case "warm" -> targetState = "Warmed:Running";
             case "registered" -> recheck = Route.State.REGISTERED;
+            case "read-denied" -> recheckFault = "denied";
+            case "read-down" -> recheckFault = "down";
+            case "read-healed" -> recheckFault = "";
             case "return" -> targetState = "InService";
             case "stop" -> shutdown.request("SIGTERM");
             case "exited", "crashed" -> {
@@ -368,6 +382,36 @@ class ServiceSequenceTest {
         assertThat(second()).isBetween(from, to);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # events                              | outcomes of the route | end of the result
+            terminate@10 read-denied@0            | Drained               | withdraw@10 drain@10 repeat@25 hook@25
+            standby@10 read-denied@0 terminate@30 | Drained               | drain@10 withdraw@30 drain@30 repeat@45 hook@45
+            standby@10 read-down@0 terminate@30   | TimedOut              | drain@10 withdraw@30 drain@30 repeat@45 hook@45
+            terminate@10                          | Misconfigured Drained | withdraw@10 drain@10 hook@25
+            standby@10 terminate@12               | RegisteredAgain       | drain@20 withdraw@30 drain@30 hook@37
+            """)
+    void aDoubtfulRouteIsLeftAgainBeforeTheHook(String events, String outcomes, String expected) {
+        assertThat(run("daemon hook", events, outcomes)).endsWith(expected);
+    }
+
+    @Test
+    void aRecheckIsRetriedAfterATemporaryFailure() {
+        String result = run("daemon hook", "standby@10 read-down@0 terminate@30 read-healed@40", "Drained");
+
+        assertThat(result).matches("join@0 withdraw@10 drain@10 hook@[45]\\d");
+    }
+
+    @Test
+    void theRouteIsToldIfARecheckChangesTheOutcome() {
+        run("daemon hook", "standby@10 registered@28 terminate@30", "Drained Presumed");
+
+        assertThat(endings).containsExactly("Drained", "Presumed");
+    }
+
     /** The first hook uses up the timeout with two drains. A drain without time would end at once. */
     @Test
     void theSecondHookOfADepartureHasItsOwnDrainTimeout() {
@@ -413,7 +457,7 @@ class ServiceSequenceTest {
     void aWithdrawalIsNotRetriedAfterTheNoticeHasEnded() {
         run("daemon", "down@0 standby@10 return@15", "Drained");
 
-        assertThat(attempts).isNotEmpty().allMatch(millis -> millis <= 15_000);
+        assertThat(attempts).isNotEmpty().allMatch(millis -> millis < 15_000);
     }
 
     private static final List<String> FACTS = List.of(
