@@ -94,7 +94,7 @@ public final class StrictAws implements AutoCloseable {
 
     /** Returns an account on the real clock. */
     public static StrictAws inRealTime() {
-        return new StrictAws(System::nanoTime, Shutdown.byCode()::sleep, new Random());
+        return new StrictAws(System::nanoTime, Shutdown.byCode()::sleep, new Random(1));
     }
 
     /** Returns the classic load balancer of this name, and creates it if necessary. */
