@@ -58,7 +58,7 @@ jobs:
           apt-get update
           # setup-java verifies the signature of the JDK with gpg.
           apt-get install --yes --no-install-recommends binutils ca-certificates curl git gpg gpg-agent iproute2 iptables jq maven \
-            openjdk-17-jdk-headless openssl procps python3-venv strace systemd unzip xz-utils zstd
+            openjdk-17-jdk-headless openssl procps python3-venv strace systemd unzip xz-utils zsh zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           # Debian's AWS CLI is too old for the test of the guide.
           python3 -m venv /opt/awscli
