@@ -89,6 +89,18 @@ class ReleaseOrderTest {
     }
 
     @Test
+    void aHigherVersionThatIsPublishedMeanwhileStaysTheLatest() throws IOException {
+        Programs.write(
+                folder.resolve("origin.git/hooks/post-receive"),
+                "#!/bin/sh\nmkdir ../releases/v0.8.0\necho v0.8.0 >../releases/latest\n");
+
+        release("0.7.1", 0);
+
+        assertThat(folder.resolve("releases/latest")).hasContent("v0.8.0");
+        assertThat(folder.resolve("releases/v0.7.1/.draft")).doesNotExist();
+    }
+
+    @Test
     void aPreReleaseDoesNotCreateTheCatalog() throws IOException {
         release("0.8.0-rc.1", 0);
 
