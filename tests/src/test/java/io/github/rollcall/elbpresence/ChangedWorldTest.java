@@ -146,13 +146,27 @@ class ChangedWorldTest {
     }
 
     @Test
-    void aDrainThatHasHadItsWholeTimeoutDoesNotDelayTheHook() {
+    void aDrainThatOutlastsAnEarlierWaitDelaysTheHookByOneTimeout() {
         api.deregistrationDelay(ofMinutes(5));
         serve(DAEMON + " --drain-timeout 60s");
         rebalanceFor(ofMinutes(2));
 
-        assertThat(scaleIn()).isLessThan(2);
+        assertThat(scaleIn()).isBetween(60L, 63L);
         assertThat(aws.calls(DEREGISTER)).hasSize(1);
+    }
+
+    @Test
+    void aTimeoutBeforeTheHookDoesNotReplaceADrainThatAnotherClientBegan() {
+        api.deregistrationDelay(ofMinutes(5));
+        serve(DAEMON + " --drain-timeout 60s");
+        rebalanceFor(ofMinutes(6));
+        api.deregistrationDelay(ofSeconds(50)).register(new Member(ID, null));
+        time.sleep(ofSeconds(20));
+        api.deregister(new Member(ID, null));
+        time.sleep(ofSeconds(10));
+
+        assertThat(scaleIn()).isBetween(40L, 62L);
+        assertThat(api.state(ID)).isEqualTo(State.ABSENT);
     }
 
     @Test

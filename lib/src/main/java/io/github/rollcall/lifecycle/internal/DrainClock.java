@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
  *   <li>The drains share one timeout, which counts from the first wait. A client that keeps registering the instance therefore cannot
  *       delay a hook indefinitely.
  *   <li>The time before a termination hook began counts against that hook only if it belongs to the current drain.
- *   <li>The first pause between the end of a wait and a recheck does not count. Later pauses do.
+ *   <li>The first pause between the end of a wait and a recheck does not count, so that a linger cannot use up the timeout.
+ *       Later pauses count, so that repeated rechecks come to an end.
  * </ul>
  */
 @NullMarked

@@ -115,11 +115,15 @@ record RouteDeparture(
         return latest instanceof LeaveOutcome.Withdrawn || LeavePolicy.isUnobserved(latest);
     }
 
-    /** Returns true if a recheck with this result leaves the outcome as it is. */
+    /**
+     * Returns true if a recheck with this result leaves the outcome as it is. A timeout from before the hook does not excuse a drain,
+     * because another client may have begun a new drain while the route was not observed.
+     */
     boolean isConfirmedBy(Route.State read, Moment now, Duration drainTimeout) {
         return switch (read) {
             case ABSENT -> true;
-            case DRAINING -> latest instanceof LeaveOutcome.TimedOut && !hasTimeLeft(now, drainTimeout);
+            case DRAINING ->
+                latest instanceof LeaveOutcome.TimedOut && isFromThisHook(now) && !hasTimeLeft(now, drainTimeout);
             case REGISTERED -> false;
         };
     }
@@ -129,6 +133,12 @@ record RouteDeparture(
         return latest instanceof LeaveOutcome.TimedOut
                 && !now.heldSince().equals(waitStart.heldSince())
                 && hasTimeLeft(now, drainTimeout);
+    }
+
+    private boolean isFromThisHook(Moment now) {
+        return confirmedAt
+                .filter(then -> then.heldSince().equals(now.heldSince()))
+                .isPresent();
     }
 
     private boolean hasTimeLeft(Moment now, Duration drainTimeout) {

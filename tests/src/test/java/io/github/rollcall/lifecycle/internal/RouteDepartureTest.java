@@ -90,11 +90,12 @@ class RouteDepartureTest {
             withdrawn@0 drained@50 hook@70                             | ABSENT     | true
             withdrawn@0 drained@50 hook@70                             | DRAINING   | false
             withdrawn@0 timeout@60 hook@70                             | REGISTERED | false
-            withdrawn@0 timeout@60 hook@60                             | DRAINING   | true
+            withdrawn@0 timeout@60 hook@70                             | DRAINING   | false
+            withdrawn@0 hook@50 timeout@60                             | DRAINING   | true
             withdrawn@0 registered@30 withdrawn@30 timeout@60 hook@70  | DRAINING   | false
-            withdrawn@0 registered@30 withdrawn@30 timeout@60 hook@90  | DRAINING   | true
+            withdrawn@0 registered@30 withdrawn@30 timeout@60 hook@90  | DRAINING   | false
             """)
-    void aRecheckAcceptsADrainOnlyIfThatDrainHasHadItsTimeout(String events, State read, boolean isConfirmed) {
+    void aRecheckAcceptsADrainOnlyIfItTimedOutDuringThisHook(String events, State read, boolean isConfirmed) {
         play(events);
 
         assertThat(state.isConfirmedBy(read, now, TIMEOUT)).isEqualTo(isConfirmed);
