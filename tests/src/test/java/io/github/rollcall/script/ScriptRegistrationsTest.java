@@ -451,7 +451,7 @@ class ScriptRegistrationsTest {
     }
 
     @Test
-    void anInstanceThatIsTerminatedDuringTheBlockFailsAtOnceAndIsForgotten() {
+    void anInstanceTerminatedInTheBlockFailsAtOnceAndIsForgotten() {
         aws.classic("web").with("i-1", "i-2");
         List<Registration> members = Stream.of("tg/api", "elb/web")
                 .map(name -> world.open().members(name).get(0))
@@ -503,6 +503,8 @@ class ScriptRegistrationsTest {
         }));
 
         assertEnds(run, 0);
+        // A lookup that times out would delay every attempt.
+        assertThat(world.deniedLookups).hasValueLessThanOrEqualTo(1);
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Runs scripts one after another on a simulated clock, with one AWS account and one state folder. */
@@ -35,6 +36,7 @@ final class SimulatedScripts implements AutoCloseable {
     final Map<String, InstanceAddresses.Listed> hosts = new HashMap<>();
     private final Path state;
     private final AwsClients clients;
+    final AtomicInteger deniedLookups = new AtomicInteger();
     private volatile boolean isEc2Denied;
 
     SimulatedScripts(Path state) {
@@ -55,6 +57,7 @@ final class SimulatedScripts implements AutoCloseable {
 
     private Optional<InstanceAddresses.Listed> host(String id) {
         if (isEc2Denied) {
+            deniedLookups.incrementAndGet();
             throw new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is denied");
         }
         return Optional.ofNullable(hosts.get(id));

@@ -43,7 +43,7 @@ final class Traffic {
             "if lbmanager or elb-presence manages it, delete its key or stop elb-presence instead";
 
     private final ScriptClock clock;
-    private final Hosts hosts;
+    private final Terminations terminations;
     private final Duration timeout;
     private final List<RollcallException> failures = new ArrayList<>();
 
@@ -53,12 +53,9 @@ final class Traffic {
     /** Holds the keys of the members that were last seen deregistered, although this call had registered them. */
     private final Set<String> removedAgain = new HashSet<>();
 
-    /** Holds the IDs of the instances that EC2 reported as terminated after AWS had rejected their registration. */
-    private final Set<String> terminated = new HashSet<>();
-
     Traffic(ScriptClock clock, Hosts hosts, Duration timeout) {
         this.clock = clock;
-        this.hosts = hosts;
+        this.terminations = new Terminations(hosts);
         this.timeout = timeout;
     }
 
@@ -130,16 +127,15 @@ final class Traffic {
         } catch (RollcallException e) {
             // AWS rejects an instance that is starting or stopped with the same error.
             String instance = target.deregistration().owner().id();
-            if (!AwsErrors.isAboutMembers(e) || !hosts.isKnownToBeTerminated(instance)) {
+            if (!AwsErrors.isAboutMembers(e) || !terminations.lookUp(instance)) {
                 throw e;
             }
-            terminated.add(instance);
         }
     }
 
     /** Returns true if {@link #register} has found that the member's instance is terminated. */
     boolean isTerminated(ChangedMember target) {
-        return terminated.contains(target.deregistration().owner().id());
+        return terminations.contains(target.deregistration().owner().id());
     }
 
     List<ChangedMember> awaitDrained(List<ChangedMember> targets) {
