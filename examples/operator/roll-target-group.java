@@ -6,6 +6,7 @@
 //DEPS io.github.rollcall:rollcall-parent:0.7.0@pom
 //DEPS io.github.rollcall:rollcall-all:0.7.0
 
+import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.script.Registration;
@@ -17,7 +18,9 @@ import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Tool;
-import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -83,12 +87,13 @@ class RollTargetGroup extends Tool {
 
     /** Returns normally only if every instance that was listed at the start and is registered at the end has been deployed. */
     void roll(Rollcall rc, Consumer<String> deploy) {
-        Listing start = read(rc);
+        // No instance is out yet, so the roll does not wait if AWS is unreachable or there are no credentials.
+        Listing start = read(rc, failure -> !AwsErrors.code(failure).isEmpty());
         checkAllInService(start);
         // The instances that an earlier run left out come first.
         Set<String> pending = start.ids();
         while (!pending.isEmpty()) {
-            Listing now = read(rc);
+            Listing now = read(rc, failure -> true);
             Optional<String> next =
                     pending.stream().filter(now::isRegisteredOrLeftOut).findFirst();
             if (next.isEmpty()) {
@@ -135,10 +140,11 @@ class RollTargetGroup extends Tool {
         return group.contains("/") ? group : "tg/" + group;
     }
 
-    private Listing read(Rollcall rc) {
+    private Listing read(Rollcall rc, Predicate<RollcallException> isWorthWaiting) {
         long start = System.nanoTime();
         return RetryPolicies.SERVICE.retry(
                 failure -> failure.isTransient()
+                        && isWorthWaiting.test(failure)
                         && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0,
                 Shutdown.byCode()::sleepUnlessStopped,
                 new OutageLog(Log.of(balancer())),
@@ -160,13 +166,22 @@ class RollTargetGroup extends Tool {
     }
 
     private static void checkProgram(String program) {
-        String path = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
-        if (Stream.of(path.split(":", -1))
-                .map(folder -> new File(folder.isEmpty() ? program : folder + "/" + program))
-                .noneMatch(file -> file.isFile() && file.canExecute())) {
+        if (isMissing(program)) {
             String remedy = program.startsWith("-") ? "put options before TARGET_GROUP" : "check its path and its mode";
             throw new RollcallException(
                     ExitCode.TEMPORARY, "cannot start '" + program + "': not found or not executable; " + remedy);
+        }
+    }
+
+    private static boolean isMissing(String program) {
+        String path = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
+        try {
+            return Stream.of(path.split(":", -1))
+                    .map(folder -> Path.of(folder, program))
+                    .noneMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+        } catch (InvalidPathException e) {
+            // Java cannot look into a folder whose name the locale cannot represent, but the command may be there.
+            return false;
         }
     }
 

@@ -198,6 +198,37 @@ class ShippedScriptsTest {
     }
 
     @Test
+    void aRollRunsACommandInAFolderThatTheLocaleLacks() throws IOException {
+        instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
+        Path bin = Files.createDirectory(folder.resolve("caf\u00e9"));
+        Programs.write(bin.resolve("deploy"), "#!/bin/sh\necho deployed $1\n");
+
+        ToolRunner.Run run = ToolRunner.command(
+                        System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1")
+                .args("-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")))
+                .args(ToolRunner.root() + "/examples/operator/roll-target-group.java")
+                .args("--aws-timeout=60s", "api", "deploy", "{}")
+                .aws(aws.url())
+                .env("XDG_STATE_HOME", folder.toString())
+                .env("LC_ALL", "C")
+                .env("PATH", bin + ":/usr/bin:/bin")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out()).contains("deployed " + FIRST, "deployed " + SECOND);
+    }
+
+    @Test
+    void aRollDoesNotWaitForAwsAtItsStart() {
+        InProcess.Run run = operator("roll-target-group.java", "--endpoint-url=http://127.0.0.1:9", "--timeout=5s")
+                .args("api", "true")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(69);
+        assertThat(run.err()).doesNotContain("retrying");
+    }
+
+    @Test
     void aCopyOfTheRollOfAnEarlierReleaseWorksWithThisLibrary() throws IOException {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
         String name = "roll-target-group.java";
