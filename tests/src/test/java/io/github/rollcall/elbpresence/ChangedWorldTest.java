@@ -135,7 +135,7 @@ class ChangedWorldTest {
     }
 
     @Test
-    void aTimeoutBeforeTheHookDoesNotReplaceTheDrainIfTheHealthIsUnreadable() {
+    void aHookDrainsAgainAfterATimeoutIfTheHealthIsUnreadable() {
         serve(DAEMON + " --drain-timeout 70s");
         aws.deny(HEALTH).deny("DescribeTargetGroupAttributes");
         rebalanceFor(ofMinutes(2));
@@ -156,7 +156,7 @@ class ChangedWorldTest {
     }
 
     @Test
-    void aTimeoutBeforeTheHookDoesNotReplaceADrainThatAnotherClientBegan() {
+    void aHookWaitsForAnotherClientsDrainAfterAnEarlierTimeout() {
         api.deregistrationDelay(ofMinutes(5));
         serve(DAEMON + " --drain-timeout 60s");
         rebalanceFor(ofMinutes(6));
@@ -353,7 +353,7 @@ class ChangedWorldTest {
     }
 
     @Test
-    void aDrainThatHasJustBegunIsFoundAlthoughTheSecondReadIsThrottled() {
+    void aNewDrainIsFoundAlthoughTheSecondReadIsThrottled() {
         Balancer addresses = aws.ipTargetGroup("byip").with(ADDRESS).deregister(new Member(ADDRESS, null));
         time.after(ofSeconds(5), () -> aws.throttle(HEALTH, ofSeconds(30)));
 

@@ -59,8 +59,7 @@ class ReleaseOrderTest {
         "0.7.0 0.8.0-rc.1 0.7.1, 0.7.1",
         "0.7.0 0.8.0-rc.1 0.8.0, 0.8.0"
     })
-    void onlyTheHighestStableVersionIsInstalledAndEveryVersionHasItsFiles(String versions, String highest)
-            throws IOException {
+    void theHighestStableVersionIsInstalledAndAllHaveTheirFiles(String versions, String highest) throws IOException {
         for (String version : versions.split(" ", -1)) {
             release(version, 0);
         }

@@ -81,7 +81,7 @@ class ReleaseWorkflowTest {
 
     @Test
     @Tag(Tier.LONG)
-    void theScriptOfALowerVersionFindsItsLibraryInTheCatalogOfAHigherVersion() throws IOException {
+    void aLowerVersionsScriptFindsItsLibraryInANewerCatalog() throws IOException {
         GitScene.sh(
                 folder,
                 """

@@ -27,7 +27,7 @@ class TestCommandTest {
     }
 
     @Test
-    void jbangUsesTheRepositoryInHomeAlsoIfThePasswordFileHasAnotherHome(@TempDir Path home) throws IOException {
+    void jbangUsesTheRepositoryInHomeDespiteThePasswordFile(@TempDir Path home) throws IOException {
         assertThat(environmentOfMaven(home, "HOME=" + home)).contains("JBANG_REPO=" + home + "/.m2/repository");
     }
 
