@@ -153,7 +153,7 @@ public final class Rollcall implements AutoCloseable {
      * script took them out. So do members that somebody else had deregistered before this run's {@code takeOut}.
      *
      * <p>If the list is the unchanged result of {@link #registrations}, every member that was in service when it was listed is
-     * registered, unless another script took it out before this run's {@code takeOut}.
+     * registered, unless another script of this user on this host took it out before this run's {@code takeOut}.
      *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      */
