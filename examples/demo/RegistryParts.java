@@ -12,7 +12,7 @@ final class RegistryParts {
     private final Commands commands;
     private final Fleet fleet;
     private final String jbang;
-    private final String address = "127.0.0.1:" + Servers.freePort();
+    private @Nullable String address;
     private Commands.@Nullable Job manager;
 
     RegistryParts(Page page, Commands commands, Fleet fleet, String jbang) {
@@ -23,7 +23,15 @@ final class RegistryParts {
     }
 
     String statusPage() {
-        return "http://" + address + "/";
+        return "http://" + address() + "/";
+    }
+
+    /** The port is chosen just before its first use, because another program could take it during the earlier parts. */
+    private String address() {
+        if (address == null) {
+            address = "127.0.0.1:" + Servers.freePort();
+        }
+        return address;
     }
 
     void containers() {
@@ -68,7 +76,7 @@ final class RegistryParts {
         commands.run(first, jbang + " lbmanager plan");
         page.text(
                 "The daemon makes these changes and then watches the keys. It serves a status page at " + statusPage());
-        manager = commands.start(first, jbang + " lbmanager --http " + address, "lbmanager: ready");
+        manager = commands.start(first, jbang + " lbmanager --http " + address(), "lbmanager: ready");
         Commands.await(
                 "two members", () -> fleet.isRegistered("elb/shop", first) && fleet.isRegistered("elb/shop", second));
         page.table(fleet.table());
