@@ -100,13 +100,19 @@ class ToolsOverHttpsTest {
     }
 
     @Test
-    void lbManagerAppliesAKeyAndVerifiesTheCertificateOfEtcd() {
+    void lbManagerAppliesAKeyAndVerifiesTheCertificateOfEtcd() throws IOException {
         try (EtcdServer etcd = EtcdServer.startWithTls()) {
             etcd.put("/lbManager/elb/" + Moto.REGION + "/" + web + "/multiple/" + id, "");
             ToolRunner once = aws.serving(tool("lbmanager", "LbManager")).args("--once");
             String byName = "https://localhost:" + etcd.url().getPort();
+            // If localhost also has an IPv6 address, the error is about that address, on which etcd does not listen.
+            String hosts =
+                    "-Djdk.net.hosts.file=" + Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
+            ToolRunner named = once.env("ROLLCALL_JAVA_OPTIONS", hosts)
+                    .env("JDK_JAVA_OPTIONS", TrainingProcessTest.MODULES + " " + hosts);
 
-            isRefused(once.args("--endpoints", byName).args(etcd.tlsOptions()), byName, "not valid for this host name");
+            isRefused(
+                    named.args("--endpoints", byName).args(etcd.tlsOptions()), byName, "not valid for this host name");
             isRefused(
                     once.args("--endpoints", etcd.url().toString()), etcd.url().toString(), "trusted CA");
             succeeds(on(etcd, once));
