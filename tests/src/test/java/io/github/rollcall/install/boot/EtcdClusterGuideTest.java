@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.install.boot.Fleet.Instance;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Follows the guide for etcd on three guests, and on their three replacements. */
+// The guide keeps the default --peer-timeout of 2 seconds, which expires if other tests take the processors.
+@Isolated
 class EtcdClusterGuideTest extends GuideScene {
     /** The guests' image has no AWS CLI. This command makes the same request, to which the role's policy applies. */
     private static final String S3_DOWNLOAD =
