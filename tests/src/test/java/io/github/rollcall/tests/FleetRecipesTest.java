@@ -83,9 +83,9 @@ class FleetRecipesTest {
     void linterFindsNothingWrongWithTheStack() {
         Path linter = Path.of(Servers.pythonOfMoto()).resolveSibling("cfn-lint");
         Run run = ToolRunner.command(Files.isExecutable(linter) ? linter.toString() : "cfn-lint", STACK.toString())
-                .run();
+                .start();
 
-        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
     }
 
     @Test
