@@ -111,7 +111,8 @@ public final class InProcess implements ToolCommand {
     /** On the instance that this service tells of. */
     @Override
     public InProcess on(MetadataServer metadata) {
-        return env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
+        return env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString())
+                .env(METADATA_TIMEOUT, environment.getOrDefault(METADATA_TIMEOUT, METADATA_PATIENCE_SECONDS));
     }
 
     /** With a variable set, or with {@code null} unset. */

@@ -232,7 +232,8 @@ public final class ToolRunner implements ToolCommand {
     /** On the instance that this service tells of. */
     @Override
     public ToolRunner on(MetadataServer metadata) {
-        return env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
+        return env("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString())
+                .env(METADATA_TIMEOUT, environment.getOrDefault(METADATA_TIMEOUT, METADATA_PATIENCE_SECONDS));
     }
 
     /**

@@ -79,7 +79,6 @@ class CronAgreementTest {
             return InProcess.script("ClusterCron")
                     .aws(iam.url())
                     .on(metadata)
-                    .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                     .args("--aws-timeout=30s", "--skip-exit-code=0", "--job=report", "--slot=438000h", "--store", store)
                     .args(options.toArray(String[]::new))
                     .args(more)

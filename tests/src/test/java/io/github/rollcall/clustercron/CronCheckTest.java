@@ -90,11 +90,8 @@ class CronCheckTest {
     @Test
     void anotherRegionThanTheInstancesIsAWarning() {
         try (MetadataServer metadata = MetadataServer.of(group.master(), "10.0.0.5")) {
-            InProcess check = InProcess.script("ClusterCron")
-                    .aws(iam.url())
-                    .on(metadata)
-                    .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
-                    .env("AWS_REGION", "eu-west-1");
+            InProcess check =
+                    InProcess.script("ClusterCron").aws(iam.url()).on(metadata).env("AWS_REGION", "eu-west-1");
 
             CheckReport.Row row = CheckReport.of(check.args("--check", "--json", "--aws-timeout=30s", "asg", "self")
                             .run())

@@ -77,7 +77,6 @@ class EtcdPresenceAgreementTest extends EtcdPresenceScene {
             return etcdPresence(
                             "--all", "--label", own, "--endpoints", server.url().toString())
                     .on(metadata)
-                    .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                     .env("ETCDCTL_USER", user)
                     .args(options.toArray(String[]::new))
                     .args(more);

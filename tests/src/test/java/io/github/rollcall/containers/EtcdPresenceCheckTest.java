@@ -27,7 +27,6 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
     private InProcess check(String... more) {
         return etcdPresence("--all", "--label", own, "--check", "--json")
                 .on(metadata)
-                .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .args(more);
     }
 

@@ -92,7 +92,6 @@ class ElbPresenceAgreementTest {
             return InProcess.script("ElbPresence")
                     .aws(iam.url())
                     .on(metadata)
-                    .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                     .args("--target-group", group, "--aws-timeout=20s", "--aws-retries=0")
                     .args(options.toArray(String[]::new))
                     .args(more);

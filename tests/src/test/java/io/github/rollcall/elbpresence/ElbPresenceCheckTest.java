@@ -73,7 +73,6 @@ class ElbPresenceCheckTest {
         return InProcess.script("ElbPresence")
                 .aws(iam.url())
                 .on(metadata)
-                .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .args("--check", "--json", "--aws-timeout", "20s")
                 .args(args);
     }

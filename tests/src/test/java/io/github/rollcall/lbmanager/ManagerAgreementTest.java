@@ -110,7 +110,6 @@ class ManagerAgreementTest {
             return InProcess.script("LbManager")
                     .aws(iam.url())
                     .on(metadata)
-                    .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                     .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                     .args("--config-path", path, "--aws-timeout=20s");
         }

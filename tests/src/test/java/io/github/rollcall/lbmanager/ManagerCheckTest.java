@@ -81,7 +81,6 @@ class ManagerCheckTest {
         return InProcess.script("LbManager")
                 .aws(iam.url())
                 .on(metadata)
-                .env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .args(args)
                 .args("--aws-timeout", "20s");

@@ -289,7 +289,10 @@ class ClusterCronTest extends ClusterCronScene {
     void anInstanceThatIsNotKnownIsNotNotMaster() {
         String web = classic();
         try (MetadataServer metadata = MetadataServer.of(first, "10.0.0.1").is(MetadataServer.Mood.SILENT_ON_TOKENS)) {
-            Run run = here().on(metadata).args("elb", web).run();
+            Run run = here().on(metadata)
+                    .env(InProcess.METADATA_TIMEOUT, null)
+                    .args("elb", web)
+                    .run();
             assertThat(run.exit()).isEqualTo(69);
             assertThat(run.err()).contains("hop limit");
         }

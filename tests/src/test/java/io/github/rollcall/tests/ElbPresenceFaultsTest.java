@@ -18,6 +18,7 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.TimingOptions;
 import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
@@ -154,7 +155,9 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
     void startedWhileTheMetadataServiceIsAwayItWaitsSayingSoOnce(MetadataServer.Mood mood) {
         String web = moto.classic();
         metadata.is(mood);
-        Run run = started("--elb", web, "-v").says("still failing");
+        Run run = closedAfterwards(
+                        withDefaultMetadataTimeout("--elb", web, "-v").start())
+                .says("still failing");
         assertThat(run.count("warning: ")).isOne();
 
         metadata.is(WELL);
@@ -167,7 +170,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
     void aTokenThatTimesOutNamesTheHopLimitAndTheWayOut() {
         metadata.is(SILENT_ON_TOKENS);
 
-        Run run = elbPresence("--register-only", "--elb", "web").run();
+        Run run = withDefaultMetadataTimeout("--register-only", "--elb", "web").run();
 
         assertThat(run.exit()).isEqualTo(69);
         assertThat(run.err())
@@ -180,7 +183,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
     void aMetadataServiceOfTokensAloneIs69AndNoHopLimit() {
         metadata.is(SILENT_ON_DATA);
 
-        Run run = elbPresence("--register-only", "--elb", "web").run();
+        Run run = withDefaultMetadataTimeout("--register-only", "--elb", "web").run();
 
         assertThat(run.exit()).isEqualTo(69);
         assertThat(run.err()).contains("did not respond within 1s").doesNotContain("hop limit");
@@ -542,5 +545,9 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(moto.targets(api)).isEmpty();
+    }
+
+    private InProcess withDefaultMetadataTimeout(String... args) {
+        return elbPresence(args).env(InProcess.METADATA_TIMEOUT, null);
     }
 }
