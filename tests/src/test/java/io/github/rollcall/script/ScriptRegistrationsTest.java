@@ -398,47 +398,19 @@ class ScriptRegistrationsTest {
         assertThat(members()).containsExactly("i-2", "i-1");
     }
 
-    private void stopAfterTakeOut(String balancer, String id) {
+    /** A script that retires every member but the first must keep the same member when it runs again. */
+    @Test
+    void anUnfinishedTakeOutElsewhereKeepsTheOrder() {
+        aws.targetGroup("green").with("i-1", "i-2");
         world.run(rc -> {
-            rc.takeOut(List.of(Registration.of(balancer, id)), TIMEOUT);
+            rc.takeOut(List.of(Registration.of("tg/green", "i-2")), TIMEOUT);
             throw new SimulatedScripts.Kill();
         });
-    }
 
-    private List<String> membersInTheNextRun() {
         List<String> ids = new ArrayList<>();
         assertEnds(world.run(rc -> rc.members("tg/api").forEach(member -> ids.add(member.id()))), 0);
-        return ids;
-    }
 
-    @Test
-    void anUnfinishedTakeOutFromAnotherLoadBalancerComesFirst() {
-        aws.targetGroup("green").with("i-1", "i-2");
-        stopAfterTakeOut("tg/green", "i-2");
-
-        assertThat(membersInTheNextRun()).containsExactly("i-2", "i-1");
-        assertThat(members()).as("in another script").containsExactly("i-1", "i-2");
-    }
-
-    @Test
-    void aFinalTakeOutFromAnotherLoadBalancerKeepsTheOrder() {
-        aws.targetGroup("green").with("i-1", "i-2");
-        assertEnds(world.run(rc -> rc.takeOut(List.of(Registration.of("tg/green", "i-2")), TIMEOUT)), 0);
-
-        assertThat(membersInTheNextRun()).containsExactly("i-1", "i-2");
-    }
-
-    @Test
-    void anUnfinishedWhileOutComesBeforeAnUnfinishedTakeOut() {
-        Balancer green = aws.targetGroup("green").with("i-1", "i-2");
-        stopAfterTakeOut("tg/green", "i-1");
-        green.register(FIRST);
-        world.simulation.sleep(TIMEOUT);
-        world.run(rc -> rc.whileOut(List.of(Registration.of("tg/green", "i-2")), TIMEOUT, () -> {
-            throw new SimulatedScripts.Kill();
-        }));
-
-        assertThat(membersInTheNextRun()).containsExactly("i-2", "i-1");
+        assertThat(ids).containsExactly("i-1", "i-2");
     }
 
     @Test

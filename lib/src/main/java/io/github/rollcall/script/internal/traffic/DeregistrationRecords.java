@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -213,9 +214,12 @@ final class DeregistrationRecords {
                 .anyMatch(row -> row.key().equals(record.key()) && row.health().state() == State.IN_SERVICE));
     }
 
-    /** Returns the records of the members that an earlier run has left out of any load balancer. It makes no request. */
-    List<Deregistration> unfinished() {
-        return overdue().stream().filter(this::isAbandoned).toList();
+    /** Returns the instances and addresses that an earlier run has left out of any load balancer. */
+    Set<String> unfinishedOwners() {
+        return files().all().stream()
+                .filter(record -> record.isTemporary() && isAbandoned(record))
+                .map(record -> record.owner().id())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the records of an instance or address without making a request. */

@@ -82,28 +82,17 @@ public final class ScriptRegistrations {
                 Registration current = listed.remove(record.key());
                 leftOut.add(current == null ? record.asRegistration() : current);
             }
+            // An instance that is back here can still be out of another load balancer.
+            Set<String> unfinished = records.unfinishedOwners();
             return new Listing(
                     List.copyOf(leftOut),
-                    listed.values().stream().sorted(unfinishedFirst()).toList());
+                    listed.values().stream()
+                            .sorted(Comparator.comparing(member -> !unfinished.contains(member.id())))
+                            .toList());
         } catch (RollcallException e) {
             // The message of AWS does not always say which name it did not find.
             throw AwsErrors.isNotFound(e) ? new RollcallException(e.exit(), name + ": " + e.getMessage(), e) : e;
         }
-    }
-
-    /**
-     * An instance that is in service in one load balancer can still be out of another, so a loop must continue with that instance.
-     * The record of a {@code takeOut} ranks second, because it is kept after somebody else has registered the member again.
-     */
-    private Comparator<Registration> unfinishedFirst() {
-        List<Deregistration> unfinished = records.unfinished();
-        return ownersFirst(unfinished.stream().filter(Deregistration::isTemporary))
-                .thenComparing(ownersFirst(unfinished.stream()));
-    }
-
-    private static Comparator<Registration> ownersFirst(Stream<Deregistration> recorded) {
-        Set<String> owners = recorded.map(record -> record.owner().id()).collect(Collectors.toSet());
-        return Comparator.comparing(member -> !owners.contains(member.id()));
     }
 
     /** If the end of a run cannot be observed, its {@code takeOut} may have been final. Such members only cause a warning. */
