@@ -13,7 +13,8 @@ public enum Release {
     V0_3_0("0.3.0", "8a42be63"),
     V0_4_0("0.4.0", "ade9cbc5"),
     V0_5_0("0.5.0", "a6634969"),
-    V0_6_0("0.6.0", "5818cf07");
+    V0_6_0("0.6.0", "5818cf07"),
+    V0_7_0("0.7.0", "b5069fd8");
 
     private final String version;
     private final String commit;
