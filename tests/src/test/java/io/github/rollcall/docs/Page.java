@@ -21,13 +21,17 @@ import java.util.regex.Pattern;
  * </ul>
  */
 record Page(String name, String text, List<String> examples) {
+    static final String INDEX = "docs/README.md";
+
     private static final Pattern BLOCK = Pattern.compile("^```(\\w*)\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
 
-    /** Returns every page except the changelog. */
+    /** Returns every page except the changelog. The index has the name {@code docs/README.md}. */
     static List<Page> all() throws IOException {
         List<Page> pages = new ArrayList<>();
         for (Path file : PagesTest.pages()) {
-            String name = file.getFileName().toString();
+            String name = file.equals(ToolRunner.root().resolve(INDEX))
+                    ? INDEX
+                    : file.getFileName().toString();
             Path list = ToolRunner.root().resolve("tests/src/test/resources/pages/" + name.replace(".md", ".txt"));
             if (!name.equals("CHANGELOG.md")) {
                 pages.add(new Page(
@@ -41,9 +45,13 @@ record Page(String name, String text, List<String> examples) {
         return all().stream().filter(page -> page.name.equals(name)).findFirst().orElseThrow();
     }
 
-    /** Returns the contents of the code blocks, in order. */
+    /** Returns the contents of the code blocks, in order. Diagrams are not included. */
     List<String> blocks() {
-        return BLOCK.matcher(text).results().map(block -> block.group(2)).toList();
+        return BLOCK.matcher(text)
+                .results()
+                .filter(block -> !block.group(1).equals("mermaid"))
+                .map(block -> block.group(2))
+                .toList();
     }
 
     /** Returns the first code block that has this first line. */
