@@ -139,14 +139,25 @@ public final class ElbPresenceCheck {
 
     private void check(TargetCheck target, Fact<InstanceIdentity> instance) {
         target.health(instance);
-        DrainLimits limits = new DrainLimits(
-                timing.drainTimeout, timing.linger, leave.reasons().contains(Reason.SPOT));
+        DrainLimits limits = drainLimits();
         switch (mode) {
             case DAEMON -> target.listener().placement(ownMetadata()).writes().drain(limits);
             case REGISTER_ONLY -> target.listener().placement(ownMetadata()).registration();
             case DEREGISTER_ONLY -> target.deregistration().drain(limits);
             case STATUS -> {}
         }
+    }
+
+    private DrainLimits drainLimits() {
+        boolean leavesOnSpot = leave.reasons().contains(Reason.SPOT);
+        if (mode != Mode.DAEMON) {
+            return new DrainLimits(timing.drainTimeout, timing.linger, leavesOnSpot);
+        }
+        return new DrainLimits(
+                timing.softTimeout().orElse(timing.drainTimeout),
+                timing.linger,
+                leavesOnSpot,
+                timing.softDrain ? DrainLimits.SoftDrain.ON : DrainLimits.SoftDrain.OFF);
     }
 
     private void checkLifecycle(Checklist list, Fact<AwsClients> account, Fact<InstanceIdentity> instance) {

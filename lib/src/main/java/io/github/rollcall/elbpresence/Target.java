@@ -52,6 +52,7 @@ final class Target {
     private final String label;
     private final Log log;
     private final Supplier<LoadBalancer> finder;
+    private final Function<LoadBalancer, List<MemberHealth>> lister;
     private final Supplier<InstanceIdentity> identity;
     private final ChangeHistory changes;
     private final Timeline timeline;
@@ -75,16 +76,19 @@ final class Target {
      *
      * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
      * @param finder looks up the load balancer
+     * @param lister reads the members of the load balancer on all ports
      */
     Target(
             String label,
             Supplier<LoadBalancer> finder,
+            Function<LoadBalancer, List<MemberHealth>> lister,
             Supplier<InstanceIdentity> identity,
             ChangeHistory changes,
             Timeline timeline) {
         this.label = label;
         this.log = Log.of(label);
         this.finder = finder;
+        this.lister = lister;
         this.identity = identity;
         this.changes = changes;
         this.timeline = timeline;
@@ -142,6 +146,11 @@ final class Target {
         PortHealth ports = call(found -> found.loadBalancer.healthOnAllPorts(found.member));
         observe(sequence, ports.own());
         return ports;
+    }
+
+    /** Reads the health of every member, on any port. */
+    List<MemberHealth> listMembers() {
+        return call(found -> lister.apply(found.loadBalancer));
     }
 
     private MemberHealth observe(long sequence, MemberHealth health) {

@@ -43,7 +43,9 @@ final class TargetRegistration implements Activity {
     private final OutageLog outage;
     private final Polling polling;
     private final long startedAt;
-    private final Stage firstStage;
+
+    /** This is true if a deregistration preceded this period, so that an early health can predate it. */
+    private boolean followsDeparture;
 
     private long lastRegisteredAt;
     private @Nullable State lastState;
@@ -58,8 +60,8 @@ final class TargetRegistration implements Activity {
         this.polling = Polling.ofReads(target::random);
         this.startedAt = period.nanoTime();
         this.lastRegisteredAt = startedAt;
-        this.firstStage = target.contact() == Contact.NEVER_REGISTERED ? Stage.UNREGISTERED : Stage.RETURNING;
-        this.stage = firstStage;
+        this.followsDeparture = target.contact() != Contact.NEVER_REGISTERED;
+        this.stage = followsDeparture ? Stage.RETURNING : Stage.UNREGISTERED;
     }
 
     /**
@@ -146,19 +148,21 @@ final class TargetRegistration implements Activity {
 
     private MemberHealth refreshHealth() {
         MemberHealth health = target.refreshHealth();
+        // After a soft drain, a new process can start before every read shows the deregistration.
+        followsDeparture |= timing.softDrain && !isAccepted() && health.state() == State.DRAINING;
         if (health.isRegistered()) {
             boolean isEarly = period.since(startedAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
             stage = isEarly && !isAccepted() ? Stage.UNCERTAIN : Stage.SEEN;
             lastRegisteredAt = period.nanoTime();
         } else if (stage == Stage.SEEN && hasReturnedWithin(TrafficRule.VISIBLE_WITHIN.multipliedBy(3))) {
-            // The earlier health predated this process's own deregistration, which has only now become visible.
+            // The earlier health predated the preceding deregistration, which has only now become visible.
             stage = Stage.ACCEPTED;
         }
         return health;
     }
 
     private boolean hasReturnedWithin(Duration time) {
-        return firstStage == Stage.RETURNING && period.since(startedAt).compareTo(time) < 0;
+        return followsDeparture && period.since(startedAt).compareTo(time) < 0;
     }
 
     private boolean register() {

@@ -139,6 +139,39 @@ final class TargetRoute implements Route, Activity {
 
     @Override
     public LeaveOutcome observe(Period period, Duration timeout, Trigger trigger) {
+        return outcomeOf(awaitDrain(period, timeout, trigger), period);
+    }
+
+    @Override
+    public LeaveOutcome observeSoftly(Period period, Duration timeout, Trigger trigger) {
+        long start = period.nanoTime();
+        if (new OutageProbe(target, accepted.orElseThrow().watch).findsOutage(period, timeout)) {
+            log().warn(
+                            "no other member can receive requests; ending the wait to shorten the outage",
+                            "member",
+                            target.member(),
+                            "after",
+                            period.since(start));
+            return LeaveOutcome.StillDraining.IN_OUTAGE;
+        }
+        if (period.isOver()) {
+            return new LeaveOutcome.Withdrawn();
+        }
+        WaitResult result = awaitDrain(period, timeout.minus(period.since(start)), trigger);
+        if (result instanceof WaitResult.TimedOut late && late.state() == TrafficState.DRAINING) {
+            otherPorts.warnIfRegistered(target);
+            log().info(
+                            "the wait has ended; the instance is deregistered and still draining",
+                            "member",
+                            target.member(),
+                            "after",
+                            period.since(start));
+            return LeaveOutcome.StillDraining.AT_TIMEOUT;
+        }
+        return outcomeOf(result, period);
+    }
+
+    private WaitResult awaitDrain(Period period, Duration timeout, Trigger trigger) {
         Deregistration deregistration = accepted.orElseThrow();
         Predicate<TrafficState> isEnd =
                 state -> state == TrafficState.DRAINED || (state.isRegistered() && trigger.isUnderNotice());
@@ -149,9 +182,13 @@ final class TargetRoute implements Route, Activity {
             // The timeout was too short to trust the absence, and the hook leaves time to confirm it.
             result = loop(period).until(isEnd, deregistration.watch, TrafficRule.VISIBLE_WITHIN);
         }
+        return result;
+    }
+
+    private LeaveOutcome outcomeOf(WaitResult result, Period period) {
         if (result instanceof WaitResult.Reached reached) {
             return reached.state() == TrafficState.DRAINED
-                    ? drained(period.since(deregistration.firstAt))
+                    ? drained(period.since(accepted.orElseThrow().firstAt))
                     : new LeaveOutcome.RegisteredAgain();
         }
         if (result instanceof WaitResult.TimedOut late) {

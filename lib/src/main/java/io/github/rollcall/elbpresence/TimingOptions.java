@@ -4,6 +4,7 @@ import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Option;
 public final class TimingOptions extends OptionGroup {
     /** This stands for an interval that never elapses. */
     static final Duration NEVER = Duration.ofDays(36_500);
+
+    private static final Duration DEFAULT_SOFT_TIMEOUT = Duration.ofSeconds(30);
 
     @Option(
             names = "--wait",
@@ -30,6 +33,12 @@ public final class TimingOptions extends OptionGroup {
             description = "After deregistering, wait this long for the drain to finish (default: wait only for a"
                     + " termination hook).")
     Duration drainTimeout = Duration.ZERO;
+
+    @Option(
+            names = "--soft-drain",
+            description = "When the daemon stops without a notice, accept a drain that outlasts --drain-timeout (then"
+                    + " 30s by default), and end the wait early if no other member can serve.")
+    boolean softDrain;
 
     @Option(
             names = "--linger",
@@ -64,6 +73,11 @@ public final class TimingOptions extends OptionGroup {
         reassertInterval = interval;
     }
 
+    /** Returns how long a soft drain waits, or nothing without {@code --soft-drain}. */
+    Optional<Duration> softTimeout() {
+        return softDrain ? Optional.of(drainTimeout.isZero() ? DEFAULT_SOFT_TIMEOUT : drainTimeout) : Optional.empty();
+    }
+
     /** Returns the rules for leaving. A termination hook covers the drain even without {@code --drain-timeout}. */
     LeavePolicy policy(Duration hookPatience) {
         return new LeavePolicy(
@@ -71,6 +85,7 @@ public final class TimingOptions extends OptionGroup {
                 drainTimeout.isZero() ? LeavePolicy.AwaitDrain.FOR_HOOK : LeavePolicy.AwaitDrain.ALWAYS,
                 drainTimeout.isZero() ? LeavePolicy.LONGEST_DRAIN : drainTimeout,
                 LeavePolicy.UnobservedDrain.FAILS,
+                softTimeout(),
                 linger,
                 hookPatience);
     }

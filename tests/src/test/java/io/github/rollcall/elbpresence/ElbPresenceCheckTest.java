@@ -178,6 +178,27 @@ class ElbPresenceCheckTest {
     }
 
     @Test
+    void aSoftDrainAcceptsALongDelayExceptForASpotNotice() {
+        api.deregistrationDelay(Duration.ofMinutes(5));
+        InProcess strict = check("--target-group", "api", "--drain-timeout", "60s");
+        InProcess soft = strict.args("--soft-drain");
+
+        assertThat(CheckReport.of(strict.run()).with("failed"))
+                .singleElement()
+                .asString()
+                .contains("add --soft-drain");
+        assertThat(CheckReport.of(soft.run()).row("tg/api drain").result()).isEqualTo("ok");
+        CheckReport spot = CheckReport.of(soft.args("--leave-on", "spot").run());
+        assertThat(spot.exit()).isZero();
+        assertThat(spot.with("warning")).singleElement().asString().contains("does not fit into a Spot notice");
+        assertThat(CheckReport.of(soft.args("--deregister-only").run()).with("failed"))
+                .singleElement()
+                .asString()
+                .contains("does not fit")
+                .doesNotContain("--soft-drain");
+    }
+
+    @Test
     void aPolicyForAnotherResourceNamesBothWrites() {
         iam.enforce(IamPolicy.of("elb-presence").with("TARGET_GROUP", "other"));
 

@@ -272,6 +272,7 @@ class ServiceSequenceTest {
                         AwaitDrain.ALWAYS,
                         ofSeconds(20),
                         UnobservedDrain.FAILS,
+                        Optional.empty(),
                         ofSeconds(5),
                         ofSeconds(30));
         ServiceSequence sequence = new ServiceSequence(

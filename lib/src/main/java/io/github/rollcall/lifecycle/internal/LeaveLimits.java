@@ -1,6 +1,7 @@
 package io.github.rollcall.lifecycle.internal;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,6 +22,21 @@ record LeaveLimits(
 
     boolean awaitsDrain() {
         return isServing() && (policy.awaitDrain() == LeavePolicy.AwaitDrain.ALWAYS || triggers.isForHook());
+    }
+
+    /** Returns true if {@code --soft-drain} would apply to this departure. */
+    boolean allowsSoftDrain() {
+        return mode == LeavePolicy.Mode.DAEMON && triggers.isPlainStop();
+    }
+
+    /** Returns the timeout of the soft drain, or nothing if the ordinary waits apply. */
+    Optional<Duration> softTimeout() {
+        return policy.softTimeout().filter(timeout -> allowsSoftDrain() && isServing());
+    }
+
+    /** Returns the longest wait for a drain of either kind. */
+    Duration longestDrain() {
+        return softTimeout().orElseGet(() -> awaitsDrain() ? policy.drainTimeout() : Duration.ZERO);
     }
 
     Duration retryFor() {

@@ -24,6 +24,14 @@ public sealed interface LeaveOutcome {
     /** The withdrawal is accepted, and the drain timeout is over. */
     record TimedOut(String reason) implements LeaveOutcome {}
 
+    /** A soft drain has ended its wait. The load balancer has shown the instance as deregistered and still draining. */
+    enum StillDraining implements LeaveOutcome {
+        /** The timeout is over. */
+        AT_TIMEOUT,
+        /** No other member can receive requests, so a longer wait would prolong an outage. */
+        IN_OUTAGE
+    }
+
     /** The instance may still be registered. */
     record Unknown(RollcallException cause) implements LeaveOutcome {}
 

@@ -2,13 +2,15 @@ package io.github.rollcall.lifecycle.internal;
 
 import io.github.rollcall.tool.ExitCode;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The differences between the tools, and the pure rules that turn an outcome into a hook decision and an exit code. The
- * table in {@code docs/lifecycle.md} lists the values of each tool.
+ * table in {@code docs/internals/load-balancers.md} lists the values of each tool.
  *
  * @param retryFor how long a stop retries a failing withdrawal if no termination hook is waiting
+ * @param softTimeout how long a soft drain waits, or nothing if a stop is like any other departure
  * @param hookPatience how long the exit waits for AWS to accept the completion of a hook
  */
 @NullMarked
@@ -17,6 +19,7 @@ public record LeavePolicy(
         AwaitDrain awaitDrain,
         Duration drainTimeout,
         UnobservedDrain unobservedDrain,
+        Optional<Duration> softTimeout,
         Duration linger,
         Duration hookPatience) {
     /** This is the longest deregistration delay that AWS allows, plus a margin. */
@@ -45,7 +48,13 @@ public record LeavePolicy(
     public static LeavePolicy ofKeys(Duration drainTimeout, Duration linger) {
         // The deletion of keys has its own retries and its own time limit.
         return new LeavePolicy(
-                LONGEST_DRAIN, AwaitDrain.FOR_HOOK, drainTimeout, UnobservedDrain.WARNS, linger, Duration.ZERO);
+                LONGEST_DRAIN,
+                AwaitDrain.FOR_HOOK,
+                drainTimeout,
+                UnobservedDrain.WARNS,
+                Optional.empty(),
+                linger,
+                Duration.ZERO);
     }
 
     /** Returns true if the outcome allows a hook to be completed. A termination hook must also cover the drain. */
@@ -53,7 +62,12 @@ public record LeavePolicy(
         return outcome instanceof LeaveOutcome.Drained
                 || outcome instanceof LeaveOutcome.NeverRegistered
                 || isUnobserved(outcome)
-                || (outcome instanceof LeaveOutcome.Withdrawn && !hasTerminationHook);
+                || (isUnawaited(outcome) && !hasTerminationHook);
+    }
+
+    /** Returns true if the withdrawal is accepted, and the tool has chosen not to wait for the end of the drain. */
+    static boolean isUnawaited(LeaveOutcome outcome) {
+        return outcome instanceof LeaveOutcome.Withdrawn || outcome instanceof LeaveOutcome.StillDraining;
     }
 
     static boolean isUnobserved(LeaveOutcome outcome) {

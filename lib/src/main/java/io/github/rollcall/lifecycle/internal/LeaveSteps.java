@@ -55,10 +55,10 @@ final class LeaveSteps {
     private void continueSteps() {
         boolean areFinished = awaitRoutes();
         while (!period.isOver()) {
-            if (areFinished && predatesHook()) {
-                exitsWhere(RouteDeparture::isInsufficientForHook).forEach(this::start);
+            if (areFinished && isAnyInsufficient()) {
+                exitsWhere(this::isInsufficient).forEach(this::start);
                 areFinished = awaitRoutes();
-            } else if (linger(areFinished ? period.orUntil(this::predatesHook) : period)) {
+            } else if (linger(areFinished ? period.orUntil(this::isAnyInsufficient) : period)) {
                 if (!areFinished || !recheckForHook()) {
                     report();
                     return;
@@ -181,7 +181,7 @@ final class LeaveSteps {
         period.await(() -> areRoutesFinished() || (isDaemon && triggers.isStopping()), Timeline.FOREVER);
         Duration limit = Duration.ZERO;
         while (!areRoutesFinished() && !period.isOver()) {
-            Duration drain = limits.awaitsDrain() ? limits.policy().drainTimeout() : Duration.ZERO;
+            Duration drain = limits.longestDrain();
             limit = Collections.max(List.of(
                     limit,
                     limits.retryFor().plus(limits.extension()).plus(drain).plus(GRACE)));
@@ -200,10 +200,20 @@ final class LeaveSteps {
         return triggers.isForHook() && states().anyMatch(RouteDeparture::isInsufficientForHook);
     }
 
+    private boolean isAnyInsufficient() {
+        return states().anyMatch(this::isInsufficient);
+    }
+
+    /** Returns true if a hook or a notice has arrived that needs a longer wait than the route has had. */
+    private boolean isInsufficient(RouteDeparture state) {
+        return (triggers.isForHook() && state.isInsufficientForHook())
+                || (state.isShortened() && !limits.allowsSoftDrain());
+    }
+
     /** Returns false if the linger was interrupted. */
     private boolean linger(Period wanted) {
         Duration linger = limits.policy().linger();
-        if (!linger.isZero() && limits.isServing() && exits.stream().anyMatch(RouteExit::hadTraffic)) {
+        if (!linger.isZero() && limits.isServing() && exits.stream().anyMatch(RouteExit::needsLinger)) {
             log.info("lingering", "for", linger);
             wanted.await(() -> !limits.isServing(), linger);
         }

@@ -50,6 +50,11 @@ public interface Route {
         throw new IllegalStateException("a route that returns Withdrawn must observe its drain");
     }
 
+    /** Observes a soft drain. It differs from {@link #observe} in that it may return {@link LeaveOutcome.StillDraining}. */
+    default LeaveOutcome observeSoftly(Period period, Duration timeout, Trigger trigger) {
+        return observe(period, timeout, trigger);
+    }
+
     /**
      * Reads once whether the instance is still out. {@link State#DRAINING} leads to {@link #observe}, and
      * {@link State#REGISTERED} to {@link #withdraw}.

@@ -55,7 +55,9 @@ record RouteDeparture(
 
     /** Starts an attempt to leave. It continues an unfinished drain, or else starts again with the whole timeout. */
     RouteDeparture leaving() {
-        return in(Phase.LEAVING).with(isDrainUnfinished() ? clock : new DrainClock.NotStarted());
+        // The outcome of a soft drain does not hold for another attempt.
+        RouteDeparture from = isShortened() ? after(new LeaveOutcome.Withdrawn()) : this;
+        return from.in(Phase.LEAVING).with(isDrainUnfinished() ? clock : new DrainClock.NotStarted());
     }
 
     RouteDeparture rechecking() {
@@ -112,7 +114,7 @@ record RouteDeparture(
 
     /** Returns true if the withdrawal is accepted, and nothing has seen the end of the drain. */
     boolean isDrainUnfinished() {
-        return latest instanceof LeaveOutcome.Withdrawn || LeavePolicy.isUnobserved(latest);
+        return LeavePolicy.isUnawaited(latest) || LeavePolicy.isUnobserved(latest);
     }
 
     /**
@@ -171,7 +173,12 @@ record RouteDeparture(
 
     /** Returns true if the route was left without a notice or without a wait for the drain. A termination hook needs both. */
     boolean isInsufficientForHook() {
-        return leftAt.filter(Moment::isUnderNotice).isEmpty() || latest instanceof LeaveOutcome.Withdrawn;
+        return leftAt.filter(Moment::isUnderNotice).isEmpty() || LeavePolicy.isUnawaited(latest);
+    }
+
+    /** Returns true if a soft drain has ended the wait before the end of the drain. */
+    boolean isShortened() {
+        return outcome() instanceof LeaveOutcome.StillDraining;
     }
 
     /** Returns true if the instance was out, and another client has had time to change that. */

@@ -7,6 +7,7 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.Retry;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -175,13 +176,27 @@ final class RouteExit {
     }
 
     private void drain(Period period) {
-        if (limits.awaitsDrain() && !period.isOver()) {
+        if (!drainSoftly(period) && limits.awaitsDrain() && !period.isOver()) {
             observe(period.orUntil(() -> !limits.awaitsDrain()));
-            logIfUnobserved(state.latest());
+            logIfUnobserved(state.latest(), drainTimeout());
         }
         if (state.isDrainUnfinished() && !limits.isServing()) {
             state = state.after(new LeaveOutcome.Drained());
         }
+    }
+
+    /** Returns true if a soft drain has reached an outcome. Otherwise the ordinary wait applies, and continues the same drain. */
+    private boolean drainSoftly(Period period) {
+        Optional<Duration> timeout = limits.softTimeout();
+        if (timeout.isEmpty()) {
+            return false;
+        }
+        Period wanted = period.orUntil(() -> limits.softTimeout().isEmpty());
+        state = state.waitBegins(triggers.now());
+        LeaveOutcome result = route.observeSoftly(wanted, timeout.get(), triggers);
+        state = state.waitEnds(triggers.now()).after(result);
+        logIfUnobserved(result, timeout.get());
+        return !(result instanceof LeaveOutcome.Withdrawn);
     }
 
     private void observe(Period wanted) {
@@ -194,13 +209,12 @@ final class RouteExit {
         } while (state.isExtendedByHook(start, triggers.now(), drainTimeout()));
     }
 
-    private void logIfUnobserved(LeaveOutcome result) {
+    private void logIfUnobserved(LeaveOutcome result, Duration timeout) {
         if (result instanceof LeaveOutcome.Presumed presumed) {
             log.warn("the drain could not be confirmed; continuing", "reason", presumed.reason());
         } else if (result instanceof LeaveOutcome.TimedOut late) {
-            Duration timeout = drainTimeout();
             if (limits.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS) {
-                log.error("not drained in " + Durations.format(timeout), "last", late.reason());
+                log.error("not drained in " + Durations.format(timeout) + remedyForLongDelay(), "last", late.reason());
             } else {
                 log.warn("not drained after --drain-timeout; continuing", "after", timeout, "reason", late.reason());
             }
@@ -209,13 +223,24 @@ final class RouteExit {
         }
     }
 
+    private String remedyForLongDelay() {
+        return limits.allowsSoftDrain() && limits.policy().softTimeout().isEmpty()
+                ? "; if the deregistration delay is longer, reduce it or add --soft-drain"
+                : "";
+    }
+
     private Duration drainTimeout() {
         return limits.policy().drainTimeout();
     }
 
     /** An earlier process may have registered the instance, so an observed drain counts as traffic. */
-    boolean hadTraffic() {
+    private boolean hadTraffic() {
         return state.wasObserved() || route.hadTraffic();
+    }
+
+    /** A linger would prolong an outage, as the wait for the drain would. */
+    boolean needsLinger() {
+        return hadTraffic() && state.outcome() != LeaveOutcome.StillDraining.IN_OUTAGE;
     }
 
     void logAbandoned() {

@@ -23,6 +23,9 @@ final class TriggerTracker implements Route.Trigger {
     private volatile boolean isConfirmationDue;
     private volatile OptionalLong stoppedAt = OptionalLong.empty();
 
+    /** This is true from a stop without a notice until a notice arrives. */
+    private volatile boolean isPlainStop;
+
     /** This is when the waiting termination hook was first seen. */
     private OptionalLong heldSince = OptionalLong.empty();
 
@@ -47,6 +50,7 @@ final class TriggerTracker implements Route.Trigger {
             lifecycle.report(Progress.IN_TRANSITION);
             changes = isStopping() ? changes : changes + 1;
             isUnderNotice = isAbsent;
+            isPlainStop = false;
             wakeup.wake();
         }
         return presence;
@@ -56,6 +60,7 @@ final class TriggerTracker implements Route.Trigger {
         if (!isUnderNotice) {
             lifecycle.report(Progress.IN_TRANSITION);
         }
+        isPlainStop = !isUnderNotice;
         stoppedAt = OptionalLong.of(wakeup.timeline().nanoTime());
         wakeup.wake();
     }
@@ -109,6 +114,11 @@ final class TriggerTracker implements Route.Trigger {
     long orStop(long nanos) {
         long stop = stoppedAt.orElse(nanos);
         return stop - nanos > 0 ? stop : nanos;
+    }
+
+    /** Returns true if the process is stopping, no notice has applied since the stop began, and no hook is waiting. */
+    boolean isPlainStop() {
+        return isPlainStop && !isHeld();
     }
 
     boolean hasTerminationHook() {

@@ -14,17 +14,32 @@ import org.jspecify.annotations.NullMarked;
  * @param leavesOnSpot whether the instance must be out before a Spot interruption
  */
 @NullMarked
-public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpot) {
+public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpot, SoftDrain softDrain) {
     private static final Duration SPOT_NOTICE = Duration.ofMinutes(2);
+
+    /** Whether {@code --soft-drain} applies to the command line. */
+    public enum SoftDrain {
+        /** The tool or its mode has no soft drain. */
+        UNAVAILABLE,
+        OFF,
+        ON
+    }
+
+    /** Creates the limits of a tool that has no soft drain. */
+    public DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpot) {
+        this(timeout, linger, leavesOnSpot, SoftDrain.UNAVAILABLE);
+    }
 
     /** Compares a load balancer's deregistration delay with these limits. */
     public Finding compare(Duration delay) {
         String subject = "the deregistration delay of " + Durations.format(delay);
         boolean missesSpot = leavesOnSpot && delay.plus(linger).compareTo(SPOT_NOTICE) >= 0;
-        if (!timeout.isZero() && delay.compareTo(timeout) >= 0) {
+        boolean missesTimeout = !timeout.isZero() && delay.compareTo(timeout) >= 0;
+        if (missesTimeout && softDrain != SoftDrain.ON) {
             String detail = subject + " does not fit into --drain-timeout " + Durations.format(timeout)
                     + (missesSpot ? " or into a Spot notice of 2m" : "");
-            String remedy = "reduce the deregistration delay" + (missesSpot ? "" : ", or increase --drain-timeout");
+            String remedy = "reduce the deregistration delay" + (missesSpot ? "" : ", or increase --drain-timeout")
+                    + (softDrain == SoftDrain.OFF ? ", or add --soft-drain" : "");
             return delay.equals(timeout)
                     ? Finding.warning(detail, remedy)
                     : Finding.failed(ExitCode.CONFIG, detail, remedy);
@@ -33,6 +48,9 @@ public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpo
             return Finding.warning(
                     subject + (linger.isZero() ? "" : " plus --linger") + " does not fit into a Spot notice of 2m",
                     "reduce the deregistration delay" + (linger.isZero() ? "" : " or --linger"));
+        }
+        if (missesTimeout) {
+            return Finding.ok("with --soft-drain, a stop waits " + Durations.format(timeout) + " of " + subject);
         }
         if (timeout.isZero()) {
             return Finding.ok(subject + (leavesOnSpot ? " fits into a Spot notice" : " is not limited by an option"));

@@ -92,6 +92,11 @@ public final class TrafficWatch {
         wasThrottled = true;
     }
 
+    /** Returns true if AWS has throttled the change or a poll. */
+    public boolean wasThrottled() {
+        return wasThrottled;
+    }
+
     PollLoop.Subject waitingFor(Predicate<TrafficState> isWanted) {
         result = Optional.empty();
         return new Wait(isWanted);

@@ -46,6 +46,7 @@ public final class Balancer {
     private Duration healthyAfter = Duration.ofSeconds(10);
     private Duration deregistrationDelay = Duration.ofMinutes(5);
     private boolean hasListener = true;
+    private boolean ignoresDraining;
     private int quota = 1_000;
 
     Balancer(StrictAws aws, String name, Integer port, boolean ofAddresses) {
@@ -53,6 +54,7 @@ public final class Balancer {
         this.name = name;
         this.port = port;
         this.ofAddresses = ofAddresses;
+        this.ignoresDraining = ofAddresses;
     }
 
     /** Returns the ARN of a target group. */
@@ -79,6 +81,11 @@ public final class Balancer {
     /** Sets the largest number of members. The default is 1,000. */
     public Balancer quota(int members) {
         return change(() -> quota = members);
+    }
+
+    /** Ignores the registration of a draining instance too. AWS appears to accept it, but does not document that. */
+    public Balancer ignoringDrainingInstances() {
+        return change(() -> ignoresDraining = true);
     }
 
     /** Makes every member {@code unused}, as in a target group that no listener uses. */
@@ -115,7 +122,7 @@ public final class Balancer {
     public Balancer register(Member member) {
         return change(() -> {
             State state = state(member);
-            if (!state.isRegistered() && !(ofAddresses && state == State.DRAINING)) {
+            if (!state.isRegistered() && !(ignoresDraining && state == State.DRAINING)) {
                 history(member).set(aws.now(), new Write(true, aws.now() + healthyAfter.toNanos()));
             }
         });
