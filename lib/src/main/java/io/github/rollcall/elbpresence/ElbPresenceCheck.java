@@ -91,6 +91,7 @@ public final class ElbPresenceCheck {
             checkLifecycle(list, account, instance);
             if (!command.isEmpty()) {
                 list.add("command", () -> CommandCheck.executable(command.get(0)));
+                AbruptStop.warning(timing).ifPresent(warning -> list.report("command stop", warning));
             }
         });
     }

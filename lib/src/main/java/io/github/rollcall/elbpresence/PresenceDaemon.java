@@ -72,6 +72,7 @@ final class PresenceDaemon implements Participant {
     int run(List<String> commandLine) {
         if (!commandLine.isEmpty() && !shutdown.isRequested()) {
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
+            AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
         }
         ServiceSequence sequence =
                 new ServiceSequence(lifecycle, timing.policy(timing.stopTimeout), shutdown, wakeup, log);

@@ -19,6 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ElbPresenceCheckTest {
     private static final String ID = "i-0123456789abcdef0";
@@ -196,6 +198,28 @@ class ElbPresenceCheckTest {
                 .asString()
                 .contains("does not fit")
                 .doesNotContain("--soft-drain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--stop-timeout=90s, 1", "--soft-drain, 0", "--drain-timeout=60s, 0", "--linger=5s, 0"})
+    void aCommandThatWouldStopUnderTrafficIsAWarning(String option, int warnings) {
+        String[] args = {"--target-group", "api", option, "--", "true"};
+
+        CheckReport report = CheckReport.of(check(args).run());
+        InProcess.Run run = InProcess.script("ElbPresence")
+                .aws(iam.url())
+                .on(metadata)
+                .args(args)
+                .run();
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.with("warning"))
+                .filteredOn(row -> row.check().equals("command stop"))
+                .hasSize(warnings);
+        assertThat(run.exit()).isZero();
+        assertThat(run.err().lines())
+                .filteredOn(line -> line.contains("warning: a stop signals the command"))
+                .hasSize(warnings);
     }
 
     @Test
