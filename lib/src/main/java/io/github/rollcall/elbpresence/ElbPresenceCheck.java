@@ -18,6 +18,7 @@ import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.loadbalancer.MembershipSearch;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
+import io.github.rollcall.loadbalancer.internal.AttachmentCheck;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
@@ -82,12 +83,15 @@ public final class ElbPresenceCheck {
                     ? AwsChecks.accountFor(list, aws, instance)
                     : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()));
             TargetChecks targets = new TargetChecks(list, account, OtherOption::suggest);
+            Fact<AttachmentCheck> attachments = account.and(instance, AttachmentCheck::new);
             names.stream()
                     .distinct()
-                    .forEach(name -> check(targets.classic("elb/" + name, Optional.empty(), name), instance));
+                    .forEach(name ->
+                            check(targets.classic("elb/" + name, Optional.empty(), name), instance, attachments));
             groups.stream()
                     .distinct()
-                    .forEach(group -> check(targets.targetGroup(label(group), Optional.empty(), group), instance));
+                    .forEach(group ->
+                            check(targets.targetGroup(label(group), Optional.empty(), group), instance, attachments));
             checkLifecycle(list, account, instance);
             if (!command.isEmpty()) {
                 list.add("command", () -> CommandCheck.executable(command.get(0)));
@@ -112,13 +116,15 @@ public final class ElbPresenceCheck {
                             : Finding.ok("the instance is in " + String.join(", ", labels.keySet())));
             list.group("targets", found, (group, labels) -> {
                 TargetChecks targets = new TargetChecks(group, account);
+                Fact<AttachmentCheck> attachments = account.and(instance, AttachmentCheck::new);
                 for (String label : labels.keySet()) {
                     String name = label.substring(label.indexOf('/') + 1);
                     check(
                             label.startsWith("elb/")
                                     ? targets.classic(label, Optional.empty(), name)
                                     : targets.targetGroup(label, Optional.empty(), Ref.parse(name)),
-                            Fact.of(Objects.requireNonNull(labels.get(label))));
+                            Fact.of(Objects.requireNonNull(labels.get(label))),
+                            attachments);
                 }
             });
             checkLifecycle(list, account, instance);
@@ -138,7 +144,7 @@ public final class ElbPresenceCheck {
         return labels;
     }
 
-    private void check(TargetCheck target, Fact<InstanceIdentity> instance) {
+    private void check(TargetCheck target, Fact<InstanceIdentity> instance, Fact<AttachmentCheck> attachments) {
         target.health(instance);
         DrainLimits limits = drainLimits();
         switch (mode) {
@@ -146,6 +152,9 @@ public final class ElbPresenceCheck {
             case REGISTER_ONLY -> target.listener().placement(ownMetadata()).registration();
             case DEREGISTER_ONLY -> target.deregistration().drain(limits);
             case STATUS -> {}
+        }
+        if (mode == Mode.DAEMON || mode == Mode.DEREGISTER_ONLY) {
+            target.attachment(attachments);
         }
     }
 

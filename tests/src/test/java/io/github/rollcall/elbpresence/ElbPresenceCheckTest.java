@@ -106,7 +106,10 @@ class ElbPresenceCheckTest {
         instance.terminate();
 
         new CheckProof(iam, IamPolicy.of("elb-presence", "lifecycle-hooks").with("GROUP", "fleet"), this::state)
-                .except(IamPolicy.of("elb-presence").actions().toArray(String[]::new))
+                .except(IamPolicy.of("elb-presence").actions().stream()
+                        .filter(action ->
+                                !IamPolicy.of("lifecycle-hooks").actions().contains(action))
+                        .toArray(String[]::new))
                 .verify(check("--target-group", "api", "--launch-hook", "ready", "--termination-hook", "drain"));
 
         assertThat(instance.state()).isEqualTo("Terminating:Wait");
@@ -220,6 +223,60 @@ class ElbPresenceCheckTest {
         assertThat(run.err().lines())
                 .filteredOn(line -> line.contains("warning: a stop signals the command"))
                 .hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EC2, ok", "ELB, warning", "'EBS,ELB', warning"})
+    void anAttachedTargetIsAWarningOnlyWithElbHealthChecks(String healthChecks, String result) {
+        aws.targetGroup("loose");
+        String group =
+                """
+                <DescribeAutoScalingGroupsResponse><DescribeAutoScalingGroupsResult><AutoScalingGroups><member>
+                <AutoScalingGroupName>fleet</AutoScalingGroupName><HealthCheckType>%s</HealthCheckType>
+                <LoadBalancerNames><member>web</member></LoadBalancerNames>
+                <TargetGroupARNs><member>%s</member></TargetGroupARNs>
+                </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></DescribeAutoScalingGroupsResponse>
+                """
+                        .formatted(healthChecks, api.arn());
+        iam.answer("autoscaling:DescribeAutoScalingGroups", request -> new Response(200, group));
+
+        CheckReport report = CheckReport.of(
+                check("--elb", "web", "--target-group", "api,loose").run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(List.of(report.row("elb/web attachment"), report.row("tg/api attachment")))
+                .allSatisfy(row -> {
+                    assertThat(row.result()).isEqualTo(result);
+                    assertThat(row.detail()).startsWith("attached to the Auto Scaling group fleet");
+                });
+        assertThat(report.row("tg/loose attachment").result()).isEqualTo("ok");
+        assertThat(report.row("tg/loose attachment").detail()).startsWith("not attached");
+        assertThat(aws.calls("DescribeAutoScalingInstances")).hasSize(1);
+    }
+
+    @Test
+    void anInstanceWithoutAGroupHasNoAttachment() {
+        instance.detach();
+
+        assertThat(CheckReport.of(check("--elb", "web").run())
+                        .row("elb/web attachment")
+                        .detail())
+                .contains("in no Auto Scaling group");
+    }
+
+    @Test
+    void theAttachmentIsNotCheckedWithoutAutoScaling() {
+        iam.enforce(IamPolicy.of("elb-presence").withoutService("autoscaling"));
+        InProcess denied = check("--target-group", "api");
+        InProcess unreachable = denied.env("AWS_ENDPOINT_URL_AUTO_SCALING", "http://127.0.0.1:9");
+
+        for (InProcess tool : List.of(denied, unreachable)) {
+            CheckReport report = CheckReport.of(tool.run());
+
+            assertThat(report.exit()).isZero();
+            assertThat(report.row("tg/api attachment").result()).isEqualTo("not checked");
+            iam.enforce(IamPolicy.of("elb-presence"));
+        }
     }
 
     @Test

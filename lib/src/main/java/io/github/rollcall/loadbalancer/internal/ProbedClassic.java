@@ -41,6 +41,11 @@ final class ProbedClassic implements ProbedTarget {
     }
 
     @Override
+    public String identifier() {
+        return name;
+    }
+
+    @Override
     public String summary() {
         return "exists in " + region + "; members: " + members;
     }

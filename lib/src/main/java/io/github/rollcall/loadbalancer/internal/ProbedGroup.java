@@ -43,6 +43,11 @@ record ProbedGroup(ElasticLoadBalancingV2Client sdk, String region, TargetGroup 
     }
 
     @Override
+    public String identifier() {
+        return group.targetGroupArn();
+    }
+
+    @Override
     public String summary() {
         return "exists as " + group.targetGroupArn();
     }

@@ -16,6 +16,9 @@ interface ProbedTarget {
     /** Describes what was found, for the report. */
     String summary();
 
+    /** Returns the ARN of a target group, or the name of a classic load balancer. */
+    String identifier();
+
     /** Returns the region in which it was found. */
     String region();
 

@@ -141,6 +141,13 @@ public final class TargetCheck {
         return this;
     }
 
+    /** Adds the row about the attachment to an Auto Scaling group. The row is "not checked" if Auto Scaling cannot be read. */
+    public TargetCheck attachment(Fact<AttachmentCheck> check) {
+        list.addOptional(label + " attachment", target.and(check, Pair::new), pair -> pair.other()
+                .of(pair.target().identifier()));
+        return this;
+    }
+
     /** The tool works without the requests of such a check, so their failure does not fail the check. */
     private void addOptional(String aspect, Function<ProbedTarget, Finding> check) {
         list.addOptional(label + " " + aspect, target, check);
