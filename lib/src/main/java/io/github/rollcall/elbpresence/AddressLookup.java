@@ -18,7 +18,13 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds the addresses that {@code --everywhere} searches for, by the ID of their VPC. One thread at a time may use it. */
+/**
+ * Finds the addresses that {@code --everywhere} searches for, by the ID of their VPC. One thread at a time may use it.
+ *
+ * <p>If a metadata proxy denies {@code network/interfaces/macs/} or a path below it, the search warns and covers only the
+ * addresses that it knows. If the VPC cannot be read, an address matches in any VPC, and the exit code is 78 if groups in
+ * several VPCs have it.
+ */
 @NullMarked
 final class AddressLookup {
     /** A host without a route to EC2 must not use up the time that a waiting hook provides. */

@@ -25,7 +25,17 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** The command {@code --register-only}. */
+/**
+ * The command {@code --register-only}.
+ *
+ * <p>{@code --register-only} without {@code --wait} registers without reading the health, unless the member is an address. AWS
+ * ignores the registration of a draining address, so it waits for the end of that drain. If the address is already registered,
+ * or the read fails temporarily, it sends the registration and reads the health again after 10 seconds. That read is retried
+ * for 50 seconds. If it shows the address as draining or absent, the address is registered again after the drain.
+ *
+ * <p>{@code --register-only} needs 10 seconds for an address that is already registered, because AWS can take that long to show
+ * a drain.
+ */
 @NullMarked
 record RegisterCommand(
         TargetSet targets, TimingOptions timing, Shutdown shutdown, Lifecycle lifecycle, Timeline timeline) {

@@ -15,7 +15,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Registers the instance with one target and keeps it registered for one period. One thread may act. */
+/**
+ * Registers the instance with one target and keeps it registered for one period. One thread may act.
+ *
+ * <p>AWS shows a deregistration a few seconds late. If the instance is already registered at the start, elb-presence checks
+ * again after 10 seconds, and only then is it ready.
+ *
+ * <p>A registration that AWS accepts but never shows is repeated even without {@code --reassert}. The instance is not
+ * registered again while another client drains it.
+ */
 @NullMarked
 final class TargetRegistration implements Activity {
     /** The health is polled this rarely if the IAM policy allows registering but not reading the health. */

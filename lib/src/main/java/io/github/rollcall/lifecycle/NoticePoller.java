@@ -15,7 +15,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Polls the metadata service for notices, and Auto Scaling while the service lacks the lifecycle state. Thread-safe. */
+/**
+ * Polls the metadata service for notices, and Auto Scaling while the service lacks the lifecycle state. Thread-safe.
+ *
+ * <p>While the metadata service lacks the lifecycle state, a tool with a hook reads it from Auto Scaling up to four times per
+ * minute. At its start, it waits up to 2 minutes for a response. If Auto Scaling shows another instance in service,
+ * {@code --deregister-only} reads the state again after 10 seconds.
+ */
 @NullMarked
 final class NoticePoller {
     private static final Duration POLL = Duration.ofSeconds(1);

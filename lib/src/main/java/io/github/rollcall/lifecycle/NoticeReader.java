@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the notices from the metadata service and remembers the last valid response for each. A failed request or a
  * malformed response changes nothing. One thread at a time may poll, and any thread may read the results.
+ *
+ * <p>If the metadata service still fails 2 seconds after the start, the tool registers.
  */
 @NullMarked
 final class NoticeReader {

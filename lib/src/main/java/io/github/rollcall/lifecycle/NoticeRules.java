@@ -22,7 +22,13 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** Turns the documents of the metadata service into a desired presence. Makes no calls. Immutable. */
+/**
+ * Turns the documents of the metadata service into a desired presence. Makes no calls. Immutable.
+ *
+ * <p>A Spot notice expires 10 minutes after its announced time, because EC2 keeps the notice of an interruption that failed.
+ * Scheduled events are stops, retirements, reboots and system maintenance. An event counts until it is completed or canceled,
+ * or its window has ended.
+ */
 @NullMarked
 final class NoticeRules {
     private static final Set<String> SPOT_ACTIONS = Set.of("terminate", "stop", "hibernate");

@@ -18,6 +18,13 @@ import org.jspecify.annotations.NullMarked;
  * One departure: withdraw, confirm, drain, linger and report. A stop continues a departure that a notice has started. A
  * notice that arrives during a stop repeats the steps, so that a hook always follows a drain and a linger, in that order.
  * Another client can undo a departure, so the routes are checked again before a termination hook is completed.
+ *
+ * <p>After a linger, an earlier notice or a failed completion, each load balancer is read once more. While the hook is not
+ * active yet, the tool sends heartbeats and does not poll the load balancers. No linger follows a registration that begins and
+ * is drained between two reads.
+ *
+ * <p>If that read fails for 2 minutes or is denied, the tool deregisters the instance again. It also repeats the drain, if the
+ * last one ended or timed out before the hook began to wait.
  */
 @NullMarked
 final class LeaveSteps {

@@ -13,6 +13,10 @@ import org.jspecify.annotations.NullMarked;
  * The members of one load balancer that AWS refuses to register. AWS may never accept them, so they are retried together with a
  * growing delay. Times are values of {@link System#nanoTime()}. It is immutable.
  *
+ * <p>lbmanager splits the batch until the refused member is alone, and retries it at least every 5 minutes, or immediately when
+ * its key is written again. If fewer than half of the desired members would be left, the old members stay for about 4 minutes
+ * (with {@code --once}, for the whole run). After that, they stay only if no member would be left.
+ *
  * @param since when AWS began to refuse the newest of these members
  * @param revision the revision of the newest key at the last attempt
  */

@@ -9,7 +9,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** Decides which old members leave a full load balancer to make room for new ones. Pure. */
+/**
+ * Decides which old members leave a full load balancer to make room for new ones. Pure.
+ *
+ * <p>If a member that stays is in service, they all leave at once. Otherwise the unhealthy ones leave. Healthy ones also leave
+ * if the remaining old members would be more than half of the load balancer's members, rounded up. The healthy rest stays until
+ * a new member is in service, for at most 5 minutes after the last removal. {@code --once} waits too. If no old member is in
+ * service, or the health cannot be read when the replacement begins, half leave first and nothing waits. Only the leader
+ * remembers the wait, so a new leader waits only if members still lack room.
+ */
 @NullMarked
 final class RoomRule {
     /** After a removal, the last healthy old members stay at most this long. */
