@@ -91,8 +91,14 @@ class OtherMethodsBootTest extends WebScene {
         String command = "/opt/elb-presence-" + ToolRunner.version() + "/bin/elb-presence";
         guest.sh("mkdir -p $(dirname " + command + "); echo half >" + command + "; " + INSTALL_NGINX);
 
+        String serving = mainPid("nginx");
+
         guest.sh(play + "; test -s " + EXCLUSION);
 
+        awaitInService();
+        assertThat(mainPid("nginx"))
+                .as("the installation does not restart nginx")
+                .isEqualTo(serving);
         assertStoppingNginxDeregisters();
         assertThat(guest.sh("systemctl start " + UNIT + "; " + play)).contains("changed=0");
 
@@ -103,6 +109,12 @@ class OtherMethodsBootTest extends WebScene {
                         + " systemctl is-active " + UNIT))
                 .as("an upgrade continues with the next host when this one is in service again")
                 .isEqualTo("active\n");
+
+        String server = mainPid("nginx");
+        assertThat(guest.sh(play.replace("site.yml", "restart.yml") + " >&2; systemctl is-active " + UNIT))
+                .as("a restart of nginx continues with the next host when this one is in service again")
+                .isEqualTo("active\n");
+        assertThat(mainPid("nginx")).isNotEqualTo(server);
     }
 
     @Test
