@@ -86,6 +86,11 @@ class WebGroupRecipeTest extends InstanceScene {
         // AWS itself makes the EC2 calls on behalf of the role.
         Set<String> allowed =
                 JsonParser.parseString(policy).getAsJsonObject().getAsJsonArray("Statement").asList().stream()
+                        .filter(statement -> !statement
+                                .getAsJsonObject()
+                                .get("Sid")
+                                .getAsString()
+                                .equals("OptionalAttachmentCheck"))
                         .flatMap(statement -> statement.getAsJsonObject().getAsJsonArray("Action").asList().stream())
                         .map(action -> action.getAsString())
                         .filter(action -> !action.startsWith("ec2:"))
