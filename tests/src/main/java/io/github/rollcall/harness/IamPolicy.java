@@ -36,9 +36,11 @@ public final class IamPolicy {
         return of(Stream.of(names).map(IamPolicy::read).toList());
     }
 
-    /** Reads a policy document. */
-    public static IamPolicy parse(String json) {
-        return of(List.of(JsonParser.parseString(json).getAsJsonObject()));
+    /** Reads the policy documents of one role. */
+    public static IamPolicy parse(String... documents) {
+        return of(Stream.of(documents)
+                .map(json -> JsonParser.parseString(json).getAsJsonObject())
+                .toList());
     }
 
     private static IamPolicy of(List<JsonObject> documents) {

@@ -44,9 +44,11 @@ public final class TrafficBalancer implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Set<Member> members = new LinkedHashSet<>();
     private final Map<Member, Long> deregisteredAt = new HashMap<>();
+    private final Map<Member, Long> registeredAt = new HashMap<>();
     private final int groupPort;
     private final ToIntBiFunction<String, Integer> loopbackPort;
     private Duration delay = Duration.ZERO;
+    private Optional<Duration> propagation = Optional.empty();
     private int turn;
 
     /** Starts it, and makes the proxy send it the registration and health calls of every target group. */
@@ -82,6 +84,16 @@ public final class TrafficBalancer implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Makes each later change take effect after this time. Until then, a new member is shown as initial and gets no requests. After it,
+     * a deregistered member gets no requests, but is shown as draining for the rest of the deregistration delay.
+     */
+    public synchronized TrafficBalancer propagation(Duration time) {
+        propagation = Optional.of(time);
+        registeredAt.clear();
+        return this;
+    }
+
     /** Returns the URL for clients. A request gets status 502 if its member does not respond, or 503 without members. */
     public URI url() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/traffic");
@@ -108,8 +120,22 @@ public final class TrafficBalancer implements AutoCloseable {
         return List.copyOf(members);
     }
 
+    private synchronized boolean isPending(Map<Member, Long> changes, Member member) {
+        Long changedAt = changes.get(member);
+        return changedAt != null
+                && propagation
+                        .filter(time -> System.nanoTime() - changedAt < time.toNanos())
+                        .isPresent();
+    }
+
+    private synchronized boolean getsRequests(Member member) {
+        return deregisteredAt.containsKey(member)
+                ? propagation.isEmpty() || isPending(deregisteredAt, member)
+                : !isPending(registeredAt, member);
+    }
+
     private synchronized Optional<Member> next() {
-        List<Member> routed = routed();
+        List<Member> routed = routed().stream().filter(this::getsRequests).toList();
         return routed.isEmpty() ? Optional.empty() : Optional.of(routed.get(turn++ % routed.size()));
     }
 
@@ -156,6 +182,9 @@ public final class TrafficBalancer implements AutoCloseable {
     private synchronized String apply(String action, Set<Member> named) {
         List<Member> routed = routed();
         if (action.equals("RegisterTargets")) {
+            named.stream()
+                    .filter(member -> !members.contains(member) || deregisteredAt.containsKey(member))
+                    .forEach(member -> registeredAt.put(member, System.nanoTime()));
             members.addAll(named);
             deregisteredAt.keySet().removeAll(named);
             return "";
@@ -176,6 +205,8 @@ public final class TrafficBalancer implements AutoCloseable {
             health = "<State>unused</State><Reason>Target.NotRegistered</Reason>";
         } else if (deregisteredAt.containsKey(member)) {
             health = "<State>draining</State><Reason>Target.DeregistrationInProgress</Reason>";
+        } else if (isPending(registeredAt, member)) {
+            health = "<State>initial</State><Reason>Elb.RegistrationInProgress</Reason>";
         }
         return "<member><Target><Id>%s</Id><Port>%d</Port></Target><TargetHealth>%s</TargetHealth></member>"
                 .formatted(member.id, member.port, health);

@@ -56,7 +56,7 @@ class PastedIntoZshTest {
         String commands = Page.named(page).blocks().stream()
                 .filter(block -> !block.startsWith("#!"))
                 .map(PastedIntoZshTest::withoutOutput)
-                .filter(block -> block.lines().anyMatch(line -> line.matches("(aws|jbang|\\./jbang) .*")))
+                .filter(block -> block.lines().anyMatch(line -> line.matches("(aws| +ssh|jbang|\\./jbang) .*")))
                 .collect(Collectors.joining());
 
         List<String> expected = calls(commands, "in-sh", "sh", "-s");
@@ -75,12 +75,14 @@ class PastedIntoZshTest {
     /** Types the commands into a shell, in a folder with the files that the guides create, and returns the recorded calls. */
     private List<String> calls(String commands, String name, String... shell) throws IOException {
         Path home = folder.resolve(name);
-        for (String program : List.of("bin/aws", "bin/curl", "bin/jbang", "bin/openssl", "jbang", "tests/run")) {
+        for (String program :
+                List.of("bin/aws", "bin/curl", "bin/jbang", "bin/openssl", "bin/ssh", "jbang", "tests/run")) {
             Programs.write(inFolder(home.resolve(program)), RECORDER);
         }
         Programs.write(home.resolve("bin/sleep"), "#!/bin/sh\n");
         Programs.write(home.resolve("bin/seq"), "#!/bin/sh\necho 1; echo 2\n");
-        for (String file : List.of("setup.sh", "user-data.yaml", "site/cloud-init/elb-presence.yaml")) {
+        for (String file :
+                List.of("setup.sh", "user-data.yaml", "elb-presence.yaml", "site/cloud-init/elb-presence.yaml")) {
             Files.writeString(inFolder(home.resolve(file)), " url=https://example.com/v1 digest=1\n");
         }
         Files.writeString(home.resolve("SHA256SUMS"), "1  install-1.sh\n");

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * What a guide expects to exist: an Auto Scaling group whose instances are guests, with a launch template, a role, and a target group
  * behind a load balancer. All have the same name.
  *
- * <p>The fleet acts on the reader's calls to {@link #administrator}. The role has only the policy that the reader has put, a new
+ * <p>The fleet acts on the reader's calls to {@link #administrator}. The role has only the policies that the reader has put, a new
  * instance boots with the reader's user data, and a terminated instance is shut down when its hooks are completed.
  */
 final class Fleet implements AutoCloseable {
@@ -59,6 +59,7 @@ final class Fleet implements AutoCloseable {
     private final TrafficBalancer balancer;
     private final NavigableMap<String, Instance> running = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> forwardedPorts = new ConcurrentHashMap<>();
+    private final Map<String, String> policies = new ConcurrentHashMap<>();
     private final Map<String, String> lastJournals = new ConcurrentHashMap<>();
     private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
     /** Launches and terminations happen one after the other. */
@@ -137,7 +138,8 @@ final class Fleet implements AutoCloseable {
     private void actOnTheReadersCalls() {
         replace("iam:PutRolePolicy", call -> {
             if (call.get("RoleName").equals(name)) {
-                role.enforce(IamPolicy.parse(call.get("PolicyDocument")));
+                policies.put(call.get("PolicyName"), call.get("PolicyDocument"));
+                role.enforce(IamPolicy.parse(policies.values().toArray(String[]::new)));
             }
         });
         observe("ec2:CreateLaunchTemplateVersion", call -> {

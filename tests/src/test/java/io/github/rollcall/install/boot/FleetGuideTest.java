@@ -27,7 +27,7 @@ class FleetGuideTest extends GuideScene {
         guide.run(workstation, "download/elb-presence.yaml");
         Guest first = launched();
         guide.run(first, "--check-unit");
-        first.awaitActive(WebScene.UNIT);
+        awaitSoftDrain(first);
         assertThat(status()).isEqualTo(200);
 
         guide.save(workstation, "aws:SourceVpc", "bucket.json");
@@ -42,14 +42,14 @@ class FleetGuideTest extends GuideScene {
         assertThat(fleet.balancer().registered()).hasSize(1);
         guide.run(workstation, "aws s3 sync mirror");
         guide.run(second, "per-boot");
-        second.awaitActive(WebScene.UNIT);
+        awaitSoftDrain(second);
         assertThat(fleet.balancer().registered()).hasSize(2);
 
         Path bundles = provideTheBundle();
         guide.run(workstation, "./jbang publish");
         assertThat(bundles).isDirectoryNotContaining("glob:**/clustercron*");
         fleet.resize(3);
-        launched().awaitActive(WebScene.UNIT);
+        awaitSoftDrain(launched());
         assertThat(fleet.balancer().registered()).hasSize(3);
         guide.assertFollowed();
     }
@@ -61,11 +61,17 @@ class FleetGuideTest extends GuideScene {
         guide.run(workstation, "put-role-policy");
         guide("../../README.md").save(workstation, "#cloud-config", "user-data.yaml");
 
-        String launch = guide.block("download/elb-presence.yaml").commands().replaceFirst("curl .*\n", "");
-        assertThat(workstation.run(launch).exit()).isZero();
+        launchWithOwnUserData();
 
-        launched().awaitActive(WebScene.UNIT);
+        awaitSoftDrain(launched());
         assertThat(status()).isEqualTo(200);
+    }
+
+    /** Waits until the instance is in service, and expects its daemon to have the option. */
+    private static void awaitSoftDrain(Guest guest) {
+        guest.awaitActive(WebScene.UNIT);
+        assertThat(guest.sh("cat /proc/$(systemctl show --value -p MainPID " + WebScene.UNIT + ")/cmdline"))
+                .contains("--soft-drain");
     }
 
     /** Waits for the next instance, and returns its guest. */

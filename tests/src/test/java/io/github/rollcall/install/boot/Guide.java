@@ -136,7 +136,21 @@ final class Guide {
 
     /** Fails if an output differed, or if a block was left out. */
     void assertFollowed() {
-        softly.assertThat(blocks).as("blocks that were used").allMatch(block -> used.contains(block.index()));
+        assertUsed(blocks);
+    }
+
+    /** Like {@link #assertFollowed}, for the blocks before the block that contains this text. */
+    void assertFollowedBefore(String part) {
+        assertUsed(blocks.subList(0, block(part).index()));
+    }
+
+    /** Like {@link #assertFollowed}, for the blocks after the block that contains this text. */
+    void assertFollowedAfter(String part) {
+        assertUsed(blocks.subList(block(part).index() + 1, blocks.size()));
+    }
+
+    private void assertUsed(List<Block> expected) {
+        softly.assertThat(expected).as("blocks that were used").allMatch(block -> used.contains(block.index()));
         softly.assertAll();
     }
 

@@ -1,5 +1,6 @@
 package io.github.rollcall.install.boot;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Moto;
@@ -79,6 +80,18 @@ abstract class GuideScene extends BootScene {
     void grantThePolicy() {
         guide.save(workstation, "\"Statement\"", "policy.json");
         guide.run(workstation, "put-role-policy");
+    }
+
+    /** Launches an instance as the fleet guide does, but with the workstation's own {@code user-data.yaml}. */
+    void launchWithOwnUserData() throws IOException {
+        String commands = guide("fleet.md").block("download/elb-presence.yaml").commands();
+        onWorkstation(commands.substring(commands.indexOf("aws ec2 ")));
+    }
+
+    /** Runs commands that must all succeed. */
+    void onWorkstation(String commands) {
+        ToolRunner.Run run = workstation.run("set -e\n" + commands);
+        assertThat(run.exit()).as("%s", run).isZero();
     }
 
     /** Sends requests to the load balancer until the test ends, and returns the growing list of their statuses. */

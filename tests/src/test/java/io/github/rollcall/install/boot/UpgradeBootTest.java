@@ -31,6 +31,7 @@ class UpgradeBootTest extends GuideScene {
         guide.with("OLD_VERSION", LAST.toString());
 
         guide.run(guest, "sh /run/new.sh");
+        guest.sh("echo OPTIONS=--soft-drain >> /etc/default/elb-presence-nginx");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
         assertThat(aws.calls("DeregisterTargets")).isZero();
@@ -60,10 +61,8 @@ class UpgradeBootTest extends GuideScene {
         provideTheLastReleaseOnGitHub(checkout);
         release("elb-presence");
 
-        Guide before = guide("fleet.md");
-        before.run(workstation, "put-role-policy");
-        String launch = before.block("download/elb-presence.yaml").commands().replaceFirst("curl .*\n", "");
-        assertThat(workstation.run(launch).exit()).isZero();
+        guide("fleet.md").run(workstation, "put-role-policy");
+        launchWithOwnUserData();
         Fleet.Instance instance = fleet.instances().get(0);
         Files.copy(
                 github.release("v" + LAST).resolve("elb-presence.yaml"),

@@ -2,57 +2,182 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.install.boot.Fleet.Instance;
+import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Follows the guide for a web group, behind a load balancer that forwards real requests. */
+/** Follows the guide for a web group, on two instances that already serve real requests. */
 class WebGroupGuideTest extends GuideScene {
+    private static final String INSTALL_NGINX = "/var/lib/cloud/scripts/per-boot/nginx";
+    private static final String HOOK_OPTIONS = "--launch-hook";
+
     @Test
-    void aScaleInAndASpotInterruptionLoseNoRequest() throws Exception {
-        open("web-group.md", "web", guest -> {});
-        release("elb-presence");
-        List<Instance> instances = fleet.resize(2).instances();
+    void anAttachedGroupLosesNoRequestInTheInstallationOrARestart() throws Exception {
+        List<Instance> instances = startServing();
+        onWorkstation(
+                "aws autoscaling attach-load-balancer-target-groups --auto-scaling-group-name web --target-group-arns "
+                        + targetGroup());
+        leaveElbHealthChecks();
+        provideSsh(instances);
+        List<String> servers = nginxProcesses(instances);
+        List<Integer> statuses = sendRequests();
+
+        guide.run(workstation, "HealthCheckType");
+        grantThePolicy();
+        writeTheUserData();
+        assertThat(installAndCheck(instances))
+                .contains(
+                        "attached to the Auto Scaling group web, which does not use ELB", "warning: 1,", "Spot notice");
+        instances.forEach(instance -> guide.run(instance.guest(), "systemctl reload"));
+        assertThat(nginxProcesses(instances)).isEqualTo(servers);
+        assertThat(aws.calls("DeregisterTargets")).isZero();
+
+        assertThat(guide.run(workstation, "for host in")).doesNotContain("stopped");
+        assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
+        assertThat(statuses).containsOnly(200);
+        for (Instance instance : instances) {
+            guide.run(instance.guest(), "--status");
+            assertThat(journal(instance)).contains("tg/web: deregistered").doesNotContain("Failed with result");
+        }
+
+        Instance interrupted = instances.get(0);
+        interrupted.metadata().spotNotice("terminate", Instant.now().plusSeconds(120));
+        interrupted
+                .guest()
+                .eventually(
+                        "the instance is deregistered",
+                        () -> fleet.balancer().registered().size() == 1);
+        guide.run(workstation, "uniq -c");
+        assertKillLosesNothing(interrupted, statuses);
+
+        Instance last = instances.get(1);
+        List<String> untouched = nginxProcesses(List.of(last));
+        interrupted.guest().sh("echo mistake >> /etc/nginx/nginx.conf");
+        fleet.balancer().deregistrationDelay(Duration.ZERO);
+        assertThat(guide.run(workstation, "for host in")).contains("stopped: check " + interrupted.id());
+        assertThat(nginxProcesses(List.of(last))).isEqualTo(untouched);
+        guide.assertFollowedBefore(HOOK_OPTIONS);
+    }
+
+    @Test
+    void withHooksAScaleInAndASpotInterruptionLoseNoRequest() throws Exception {
+        List<Instance> instances = startServing();
         Instance scaledIn = instances.get(0);
         Instance interrupted = instances.get(1);
-        guide.with("LOAD_BALANCER_URL", fleet.balancer().url().toString()).with("INSTANCE_ID", scaledIn.id());
+        List<Integer> statuses = sendRequests();
 
         grantThePolicy();
-        guide.save(workstation, "#!/bin/sh", "setup.sh");
-        guide.run(workstation, "create-launch-template-version");
+        guide.with("OPTIONS=--soft-drain\n", guide.block(HOOK_OPTIONS).text());
+        writeTheUserData();
         guide.run(workstation, "put-lifecycle-hook");
         guide.run(workstation, "modify-target-group-attributes");
-        for (Instance instance : instances) {
-            guide.save(instance.guest(), "#!/bin/sh", "setup.sh");
-            guide.run(instance.guest(), "$ sh setup.sh");
-        }
-        guide.run(scaledIn.guest(), "--check-unit");
-        for (Instance instance : instances) {
-            instance.guest().awaitActive(WebScene.UNIT);
-            guide.run(instance.guest(), "--status");
-        }
+        assertThat(installAndCheck(instances)).contains("not attached", "warning: 0,");
 
-        List<Integer> statuses = sendRequests();
-        guide.run(workstation, "terminate-instance-in-auto-scaling-group");
+        onWorkstation(
+                "aws autoscaling terminate-instance-in-auto-scaling-group --no-should-decrement-desired-capacity --instance-id "
+                        + scaledIn.id());
         assertThat(fleet.inService())
                 .filteredOn(instance -> !instances.contains(instance))
                 .singleElement()
                 .satisfies(replacement ->
                         assertThat(replacement.lifecycle().completions()).containsExactly("ready CONTINUE"));
         assertThat(scaledIn.lifecycle().completions()).containsExactly("drain CONTINUE");
-        guide.expect(guide.block("tg/web: drained"), fleet.lastJournal(scaledIn));
+        assertThat(fleet.lastJournal(scaledIn))
+                .containsSubsequence("tg/web: deregistered", "tg/web: drained", "hook/drain: lifecycle hook completed");
 
-        Instant interruption = Instant.now().plusSeconds(120);
-        interrupted.metadata().spotNotice("terminate", interruption);
-        interrupted.guest().eventually("the instance is drained", () -> interrupted
-                .guest()
-                .sh("journalctl -o cat -u " + WebScene.UNIT)
+        interrupted.metadata().spotNotice("terminate", Instant.now().plusSeconds(120));
+        interrupted.guest().eventually("the instance is drained", () -> journal(interrupted)
                 .contains("tg/web: drained"));
-        interrupted.guest().sh("systemctl kill --signal KILL nginx");
+        assertKillLosesNothing(interrupted, statuses);
+        guide.assertFollowedAfter(HOOK_OPTIONS);
+    }
+
+    /** Creates a group without Rollcall, whose instances are registered with AWS's default deregistration delay. */
+    private List<Instance> startServing() throws Exception {
+        open("web-group.md", "web", guest -> guest.program(
+                        INSTALL_NGINX,
+                        "#!/bin/sh -e\napt-get update\napt-get install -y nginx\nsystemctl start nginx\n")
+                .program("/usr/local/bin/sudo", "#!/bin/sh\nexec \"$@\"\n"));
+        release("elb-presence");
+        List<Instance> instances = fleet.resize(2).instances();
+        for (Instance instance : instances) {
+            instance.guest().sh(INSTALL_NGINX);
+            onWorkstation("aws elbv2 register-targets --target-group-arn " + targetGroup() + " --targets Id="
+                    + instance.id());
+        }
+        fleet.balancer().deregistrationDelay(Duration.ofSeconds(300)).propagation(Duration.ofSeconds(3));
+        guide.with("LOAD_BALANCER_URL", fleet.balancer().url().toString());
+        return instances;
+    }
+
+    private String targetGroup() {
+        return moto.elbv2
+                .describeTargetGroups(r -> r.names("web"))
+                .targetGroups()
+                .get(0)
+                .targetGroupArn();
+    }
+
+    /** Gives the group ELB health checks, and runs the remedies to which the guide links. */
+    private void leaveElbHealthChecks() throws IOException {
+        moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("web").healthCheckType("ELB"));
+        Guide remedies = guide("../lifecycle.md");
+        remedies.run(workstation, "suspend-processes");
+        remedies.with("suspend-processes", "resume-processes").run(workstation, "suspend-processes");
+        remedies.run(workstation, "--health-check-type");
+    }
+
+    /** Replaces ssh with a script that runs the command in a guest. The hosts' names are their instance IDs. */
+    private void provideSsh(List<Instance> instances) throws IOException {
+        String cases = instances.stream()
+                .map(instance -> "%s) exec '%s' sh -c \"$2\" ;;\n"
+                        .formatted(
+                                instance.id(),
+                                String.join("' '", instance.guest().enter().words())))
+                .collect(Collectors.joining());
+        Programs.write(workstation.folder().resolve("ssh"), "#!/bin/sh\ncase $1 in\n" + cases + "esac\nexit 255\n");
+        guide.with(" ssh ", " ./ssh ")
+                .with("HOSTS", instances.stream().map(Instance::id).collect(Collectors.joining(" ")));
+    }
+
+    private void writeTheUserData() {
+        guide.save(workstation, "#!/bin/sh", "setup.sh");
+        guide.run(workstation, "create-launch-template-version");
+    }
+
+    /** Returns the report of the check on the first instance. */
+    private String installAndCheck(List<Instance> instances) {
+        for (Instance instance : instances) {
+            guide.save(instance.guest(), "#!/bin/sh", "setup.sh");
+            guide.run(instance.guest(), "$ sh setup.sh");
+        }
+        String report = guide.run(instances.get(0).guest(), "--check-unit");
+        for (Instance instance : instances) {
+            guide.run(instance.guest(), "--status");
+            instance.guest().awaitActive(WebScene.UNIT);
+        }
+        return report;
+    }
+
+    private static void assertKillLosesNothing(Instance instance, List<Integer> statuses) {
+        instance.guest().sh("systemctl kill --signal KILL nginx");
         int before = statuses.size();
-        interrupted.guest().eventually("more requests were sent", () -> statuses.size() > before + 10);
+        instance.guest().eventually("more requests were sent", () -> statuses.size() > before + 10);
         assertThat(statuses).containsOnly(200);
-        guide.assertFollowed();
+    }
+
+    private static List<String> nginxProcesses(List<Instance> instances) {
+        return instances.stream()
+                .map(instance -> instance.guest().sh("systemctl show --value -p InvocationID nginx"))
+                .toList();
+    }
+
+    private static String journal(Instance instance) {
+        return instance.guest().sh("journalctl -o cat -u " + WebScene.UNIT);
     }
 }
