@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +49,19 @@ class TimerUnitsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(3);
         assertThat(folder.resolve("uploaded")).hasContent("dumped");
+    }
+
+    @Test
+    void aSecondCommandWithItsOwnVariableRunsAndIsChecked() throws IOException {
+        Path upload = folder.resolve("upload");
+        Programs.write(upload, "#!/bin/sh\nexit $CODE\n");
+        String line = "echo dumped; CODE=3 " + upload;
+
+        Run run = service(group.master(), "two", line).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(3);
+        assertThat(service(group.master(), "two", line, "--check").run().out())
+                .contains("/bin/sh runs the whole line", upload + " is executable");
     }
 
     @Test

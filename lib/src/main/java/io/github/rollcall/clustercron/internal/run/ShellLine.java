@@ -25,6 +25,10 @@ final class ShellLine {
     private static final Pattern REDIRECTION = Pattern.compile("(&>>?|>>?|<)\\s*+([^\\s;|<>]++)(?!>)");
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\([^)]*\\)|`[^`]+`");
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*");
+    private static final Pattern LEADING_ASSIGNMENTS = Pattern.compile("(?:\\s*+[A-Za-z_]\\w*+=[^\\s;&|<>]*+)++");
+
+    /** Matches the first part of an argument such as {@code Server=db;User=app}. */
+    private static final Pattern PROPERTY_BEFORE = Pattern.compile("[=:]\\S*+$");
 
     /** A shell would interpret this text, but it can also be an argument. */
     private static final Pattern DOUBTFUL =
@@ -224,12 +228,11 @@ final class ShellLine {
 
     private boolean separatesCommands(MatchResult separator) {
         String operator = separator.group();
-        String next = text.substring(separator.end()).strip().split("[\\s;&|<>]", 2)[0];
+        String next = wordAt(separator.end());
         if (next.isEmpty() || next.startsWith("-")) {
             return false;
         }
-        boolean isCommand =
-                BUILT_IN.contains(next) || KEYWORDS.contains(next) || next.startsWith("(") || path.hasProgram(next);
+        boolean isCommand = startsCommand(next) || precedesCommandWithVariables(separator);
         boolean isValue = followsOption(separator.start());
         if (!isSpace(separator.start() - 1) && !isSpace(separator.end())) {
             // Within a word, these characters are usual in URLs and regular expressions.
@@ -237,6 +240,28 @@ final class ShellLine {
         }
         // A misspelled or missing program must fail the job instead of becoming an argument.
         return isCommand || operator.length() == 2 || (!isValue && (operator.equals("|") || next.matches("[.~]?/.*")));
+    }
+
+    /** Returns true if the separator is followed by {@code NAME=VALUE COMMAND}. */
+    private boolean precedesCommandWithVariables(MatchResult separator) {
+        Matcher assignments = LEADING_ASSIGNMENTS.matcher(bare).region(separator.end(), bare.length());
+        boolean isInConnectionString = !isSpace(separator.end())
+                && PROPERTY_BEFORE.matcher(bare).region(0, separator.start()).find();
+        if (isInConnectionString || !assignments.lookingAt()) {
+            return false;
+        }
+        String name = wordAt(assignments.end());
+        // With another PATH, only the shell can find the program.
+        boolean setsPath = assignments.group().matches("(?s)(.*\\s)?PATH=.*");
+        return !name.isEmpty() && (setsPath || startsCommand(name));
+    }
+
+    private boolean startsCommand(String word) {
+        return BUILT_IN.contains(word) || KEYWORDS.contains(word) || word.startsWith("(") || path.hasProgram(word);
+    }
+
+    private String wordAt(int position) {
+        return text.substring(position).strip().split("[\\s;&|<>]", 2)[0];
     }
 
     private boolean redirects(MatchResult redirection) {
