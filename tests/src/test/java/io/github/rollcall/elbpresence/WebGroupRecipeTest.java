@@ -9,6 +9,7 @@ import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.StandInAutoScaling;
+import io.github.rollcall.install.UnitFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -60,7 +61,7 @@ class WebGroupRecipeTest extends InstanceScene {
         assertThat(userData).contains(all("file\\(var.user_data\\), \"([^\"]+)\"", terraform));
         assertThat(Integer.valueOf(
                         all("deregistration_delay = (\\d+)", terraform).get(0)))
-                .isLessThan(Integer.valueOf(all("--drain-timeout (\\d+)s", unit).get(0)));
+                .isLessThan(Integer.valueOf(all("DRAIN_TIMEOUT:-(\\d+)s", unit).get(0)));
     }
 
     @Test
@@ -70,11 +71,10 @@ class WebGroupRecipeTest extends InstanceScene {
                 .terminationHook(hook("EC2_INSTANCE_TERMINATING"))
                 .launch();
         aws.with(group);
-        String[] options = all("ExecStart=/usr/local/bin/elb-presence (.*)", unit)
-                .get(0)
-                .replace("${LEAVE_ON}", all("Environment=LEAVE_ON=(\\S+)", unit).get(0))
-                .replace("$OPTIONS", all("OPTIONS=(.*)", userData).get(0))
-                .split(" ");
+        String[] options = new UnitFile(unit)
+                .toolCommand(Map.of("OPTIONS", all("OPTIONS=(.*)", userData).get(0))).stream()
+                        .skip(1)
+                        .toArray(String[]::new);
         Run run = started(elbPresence(options).env("TARGET_GROUP", moto.targetGroup(TargetTypeEnum.INSTANCE)));
         eventually(() -> group.state().equals("InService"));
 

@@ -53,7 +53,7 @@ class ServerStateFolderTest {
                 "SERVER", "printenv STATE_DIRECTORY",
                 "STATE_DIRECTORY", String.join(":", folders));
         ToolRunner start =
-                elbPresence.args(unit.command(settings).stream().skip(1).toArray(String[]::new));
+                elbPresence.args(unit.toolCommand(settings).stream().skip(1).toArray(String[]::new));
         for (Map.Entry<String, String> variable : unit.environment(settings).entrySet()) {
             start = start.env(variable.getKey(), variable.getValue().replace("%S", varLib.toString()));
         }

@@ -12,11 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Expands a unit's {@code ExecStart=} and {@code Environment=} as systemd does, for the syntax that the shipped units use. */
-record UnitFile(String text) {
+public record UnitFile(String text) {
+    private static final String BIN = "/usr/local/bin/";
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
     private static final Pattern EXPANSION = Pattern.compile("\\$\\$|\\$\\{(\\w+)}");
 
-    static UnitFile shipped(String name) throws IOException {
+    public static UnitFile shipped(String name) throws IOException {
         return new UnitFile(Files.readString(ToolRunner.root().resolve("examples/systemd/" + name)));
     }
 
@@ -40,7 +41,23 @@ record UnitFile(String text) {
         return environment;
     }
 
-    List<String> command(Map<String, String> settings) {
+    /** Runs the unit's command with a program that only prints its arguments, and returns the tool's name and its arguments. */
+    public List<String> toolCommand(Map<String, String> settings) {
+        List<String> command = command(settings);
+        if (command.get(0).startsWith(BIN)) {
+            command.set(0, command.get(0).substring(BIN.length()));
+            return command;
+        }
+        ToolRunner shell = ToolRunner.command(command.stream()
+                .map(word -> word.replace("exec " + BIN, "exec printf '%s\\n' "))
+                .toArray(String[]::new));
+        for (Map.Entry<String, String> variable : environment(settings).entrySet()) {
+            shell = shell.env(variable.getKey(), variable.getValue());
+        }
+        return shell.run().out().lines().toList();
+    }
+
+    private List<String> command(Map<String, String> settings) {
         Map<String, String> environment = environment(settings);
         List<String> command = new ArrayList<>();
         for (String word : words("ExecStart")) {

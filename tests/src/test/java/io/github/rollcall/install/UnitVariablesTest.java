@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
-import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.tool.Durations;
@@ -22,7 +21,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -36,10 +34,6 @@ class UnitVariablesTest {
     /** The units by the variables that their commands use. */
     private static final Map<String, Set<String>> UNITS = new TreeMap<>();
 
-    /** Has a program for each tool that prints its name and its arguments. */
-    @TempDir
-    private static Path bin;
-
     @BeforeAll
     static void readTheUnits() throws IOException {
         try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
@@ -51,16 +45,13 @@ class UnitVariablesTest {
                                 .add(name));
             }
         }
-        for (String tool : List.of("elb-presence", "etcd-presence", "lbmanager", "etcd-aws-cluster")) {
-            Programs.write(bin.resolve(tool), "#!/bin/sh\nprintf '%s\\n' \"${0##*/}\" \"$@\"\n");
-        }
     }
 
     @Test
     void theTableHasEveryVariableThatSeveralUnitsUse() {
         assertThat(UNITS.keySet())
                 .filteredOn(variable -> UNITS.get(variable).size() > 1)
-                .containsExactly("LEAVE_ON", "OPTIONS");
+                .containsExactly("LEAVE_ON", "OPTIONS", "ROLLCALL_DRAIN_TIMEOUT", "ROLLCALL_HTTP", "ROLLCALL_OPTIONS");
         assertThat(UNITS.get("LEAVE_ON")).hasSize(5);
     }
 
@@ -91,6 +82,23 @@ class UnitVariablesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ROLLCALL_DRAIN_TIMEOUT, 3m, --drain-timeout|3m",
+        "ROLLCALL_DRAIN_TIMEOUT, $(false) *, --drain-timeout|$(false) *",
+        "ROLLCALL_HTTP, [::]:9000, --http|[::]:9000",
+        "ROLLCALL_OPTIONS, -v \"a b\" * ;, -v|a b|*|;"
+    })
+    void aValueReachesTheToolAsTextAndAnEmptyOneChangesNothing(String variable, String value, String arguments)
+            throws IOException {
+        for (String name : UNITS.get(variable)) {
+            UnitFile unit = UnitFile.shipped(name);
+
+            assertThat(unit.toolCommand(Map.of(variable, value))).containsSequence(arguments.split("\\|"));
+            assertThat(unit.toolCommand(Map.of(variable, ""))).isEqualTo(unit.toolCommand(Map.of()));
+        }
+    }
+
     /** Each line works with the unit of the named release, and must have the same effect with today's unit. */
     @ParameterizedTest
     @CsvSource(
@@ -117,13 +125,7 @@ class UnitVariablesTest {
     private static String notices(UnitFile unit, Map<String, String> line) {
         Map<String, String> settings = new TreeMap<>(REQUIRED);
         settings.putAll(line);
-        ToolRunner start = ToolRunner.command(unit.command(settings).stream()
-                .map(word -> word.replace("/usr/local/bin", bin.toString()))
-                .toArray(String[]::new));
-        for (Map.Entry<String, String> variable : unit.environment(settings).entrySet()) {
-            start = start.env(variable.getKey(), variable.getValue());
-        }
-        List<String> words = start.run().out().lines().toList();
+        List<String> words = unit.toolCommand(settings);
         CommandLine tool =
                 new CommandLine(InProcess.tool(words.get(0))).registerConverter(Duration.class, Durations::parse);
         List<CommandLine> parsed;
