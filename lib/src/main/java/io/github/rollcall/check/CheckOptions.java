@@ -83,7 +83,7 @@ public class CheckOptions extends OptionGroup {
                     option.longestName().matches("--(check-unit|check|json|verbose|log-format)|-q"),
                     option.names()[0] + " cannot be used with --check-unit, which takes all options from the unit");
         }
-        return OptionalInt.of(UnitCheck.of(unit, toolName()).print(isJson()));
+        return OptionalInt.of(UnitCheck.of(unit, command.root()).print(isJson()));
     }
 
     /** The options {@code --check} and {@code --json}, for a command that prints no other JSON. */

@@ -35,6 +35,10 @@ final class SettingsFile {
             "ROLLCALL_WATCH_OPTIONS",
             "TARGET_GROUP");
 
+    /** These variables have an effect on a daemon only through {@code ExecStart=}, which a drop-in may have replaced. */
+    private static final Set<String> READ_BY_COMMAND =
+            Set.of("ROLLCALL_DRAIN_TIMEOUT", "ROLLCALL_HTTP", "ROLLCALL_OPTIONS");
+
     /**
      * One line, with the further lines that a quote or a backslash adds to its value. The groups are the name and a quote that is
      * never closed.
@@ -53,6 +57,13 @@ final class SettingsFile {
     static List<String> problems(UnitFile unit, String text) {
         Set<String> known = new TreeSet<>(READ_BY_TOOLS);
         unit.settings().forEach(setting -> known.addAll(references(setting.value())));
+        Set<String> overridden = new TreeSet<>(known);
+        overridden.retainAll(READ_BY_COMMAND);
+        unit.values("ExecStart").forEach(command -> references(command).forEach(overridden::remove));
+        if (unit.values("EnvironmentFile").stream().anyMatch(file -> file.endsWith("/etcd-in-group"))) {
+            // etcd-watch.service shares this file with the other units of etcd.
+            known.add("ROLLCALL_HTTP");
+        }
         // A job's command in this file can use any variable, but a variable of the job is not a model for misspellings.
         List<String> usedByJob = references(text);
         List<String> problems = new ArrayList<>();
@@ -75,6 +86,8 @@ final class SettingsFile {
             } else if (entry.group(2) != null
                     && !text.substring(entry.end(2)).strip().isEmpty()) {
                 problems.add(line + " has a quote that is not closed, so the rest of the file is part of its value");
+            } else if (overridden.contains(name)) {
+                problems.add(line + " sets " + name + ", but ExecStart= was replaced and does not use it");
             } else if (!known.contains(name) && !usedByJob.contains(name)) {
                 misspelling(name, known).ifPresent(problem -> problems.add(line + " sets " + problem));
             }

@@ -10,14 +10,18 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Implements {@code --check-unit}. It runs the tool's commands of an installed unit with {@code --check}, in a transient unit. */
 @NullMarked
@@ -25,6 +29,9 @@ public final class UnitCheck {
     private record Output(int exit, String text) {}
 
     private static final Systemd SYSTEMD = new Systemctl();
+
+    /** Matches the result of {@code systemd-analyze timespan}, except infinity, which has 20 digits. */
+    private static final Pattern MICROSECONDS = Pattern.compile("(?m)s: (\\d{1,18})$");
 
     private final UnitFile unit;
     private final Map<String, String> shown;
@@ -37,10 +44,10 @@ public final class UnitCheck {
     /**
      * Checks a unit.
      *
-     * @param tool the name of the command that the unit must run
+     * @param tool the command that the unit must run
      * @throws RollcallException if the unit cannot be checked
      */
-    public static Report of(String name, String tool) {
+    public static Report of(String name, CommandSpec tool) {
         if (!name.matches("[\\w:.\\\\][\\w:.\\\\@-]*") || name.matches(".*@(\\.service|\\.timer)?")) {
             throw new RollcallException(
                     ExitCode.USAGE,
@@ -51,7 +58,7 @@ public final class UnitCheck {
             throw RollcallException.withRemedy(ExitCode.REFUSED, "--check-unit needs root", "run it with sudo", null);
         }
         String service = name.replaceFirst("\\.(service|timer)$", "") + ".service";
-        Map<String, String> shown = SYSTEMD.show(service, "Id,LoadState,User,Group,NeedDaemonReload");
+        Map<String, String> shown = SYSTEMD.show(service, "Id,LoadState,User,Group,NeedDaemonReload,TimeoutStopUSec");
         if (!"loaded".equals(shown.get("LoadState"))) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
@@ -63,7 +70,8 @@ public final class UnitCheck {
         return new UnitCheck(SYSTEMD.read(id), shown).check(tool);
     }
 
-    private Report check(String tool) {
+    private Report check(CommandSpec spec) {
+        String tool = spec.name();
         List<List<String>> commands = Stream.of("ExecStartPre", "ExecStart")
                 .flatMap(key -> unit.values(key).stream())
                 .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream())
@@ -82,6 +90,7 @@ public final class UnitCheck {
         rows.addAll(new RelatedUnits(SYSTEMD, unit).rows());
         if (!files.isFailed()) {
             commands.forEach(command -> rows.addAll(rowsOf(command)));
+            stopTime(spec).ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
         }
         return new Report(rows);
     }
@@ -130,19 +139,8 @@ public final class UnitCheck {
     }
 
     private List<Row> rowsOf(List<String> command) {
-        String copy = "rollcall-check-" + UUID.randomUUID().toString().substring(0, 8);
-        List<String> line = new ArrayList<>(List.of(
-                "systemd-run",
-                "--quiet",
-                "--wait",
-                "--pipe",
-                "--collect",
-                "--unit=" + copy,
-                "--description=Check of " + unit.name()));
-        UnitCopy.properties(unit, shown).forEach(property -> line.add("--property=" + property));
-        line.add("--");
-        line.addAll(command);
-        Output output = run(line, Redirect.INHERIT);
+        String copy = nameOfCopy();
+        Output output = runInCopy(copy, command, Redirect.INHERIT);
         return Report.parse(output.text())
                 .filter(report -> report.exit() == output.exit())
                 .map(Report::rows)
@@ -154,6 +152,49 @@ public final class UnitCheck {
                                         : ExitCode.CONFIG,
                                 "the unit's command exited with " + output.exit() + " before it could run the checks",
                                 "see the message on stderr, or journalctl -u " + copy))));
+    }
+
+    /** systemd and the unit's shell expand the variables, so that the check sees the same values as the tool. */
+    private Optional<Finding> stopTime(CommandSpec tool) {
+        return stopLimit().flatMap(limit -> unit.values("ExecStart").stream()
+                .flatMap(line -> UnitCommand.withEcho(unit, line, tool.name()).stream())
+                .map(echo -> runInCopy(nameOfCopy(), echo, Redirect.DISCARD))
+                .filter(output -> output.exit() == 0)
+                .flatMap(output -> new StopTimeCheck(tool, output.text()).against(limit).stream())
+                .findFirst());
+    }
+
+    /** Returns {@code TimeoutStopSec=} from the unit's files or systemd's default, unless it is infinite or malformed. */
+    private Optional<Duration> stopLimit() {
+        String value = unit.settings().stream()
+                .filter(setting -> setting.key().matches("Timeout(Stop)?Sec"))
+                .map(UnitFile.Setting::value)
+                .reduce(shown.getOrDefault("TimeoutStopUSec", "infinity"), (earlier, later) -> later);
+        return MICROSECONDS
+                .matcher(run(List.of("systemd-analyze", "timespan", "--", value), Redirect.DISCARD)
+                        .text())
+                .results()
+                .findFirst()
+                .map(found -> Duration.of(Long.parseLong(found.group(1)), ChronoUnit.MICROS));
+    }
+
+    private static String nameOfCopy() {
+        return "rollcall-check-" + UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    private Output runInCopy(String copy, List<String> command, Redirect errors) {
+        List<String> line = new ArrayList<>(List.of(
+                "systemd-run",
+                "--quiet",
+                "--wait",
+                "--pipe",
+                "--collect",
+                "--unit=" + copy,
+                "--description=Check of " + unit.name()));
+        UnitCopy.properties(unit, shown).forEach(property -> line.add("--property=" + property));
+        line.add("--");
+        line.addAll(command);
+        return run(line, errors);
     }
 
     private static final class Systemctl implements Systemd {

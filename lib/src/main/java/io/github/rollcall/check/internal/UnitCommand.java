@@ -3,6 +3,7 @@ package io.github.rollcall.check.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -10,7 +11,6 @@ import org.jspecify.annotations.NullMarked;
 /** Turns a command of a unit into one that runs the tool with {@code --check}, and that starts nothing else. Pure. */
 @NullMarked
 final class UnitCommand {
-    private static final List<String> OPTIONS = List.of("--check", "--json");
     private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da)?sh");
 
     /** One command of a shell script, and the operator that ends it. */
@@ -36,17 +36,28 @@ final class UnitCommand {
      * @param line the value of a setting such as {@code ExecStart=}
      */
     static Optional<List<String>> withCheck(UnitFile unit, String line, String tool) {
+        return replacing(unit, line, tool, program -> List.of(program, "--check", "--json"));
+    }
+
+    /** Like {@link #withCheck}, but the command only prints the tool's name and arguments, with the values of their variables. */
+    static Optional<List<String>> withEcho(UnitFile unit, String line, String tool) {
+        return replacing(unit, line, tool, program -> List.of("/bin/echo", tool));
+    }
+
+    private static Optional<List<String>> replacing(
+            UnitFile unit, String line, String tool, Function<String, List<String>> replacement) {
         String prefixes = line.replaceFirst("(?s)[^-@:+!|].*", "");
         List<String> words = new ArrayList<>(unit.words(line.substring(prefixes.length())));
         if (words.isEmpty()) {
             return Optional.empty();
         }
         if (words.get(0).equals(tool) || words.get(0).endsWith("/" + tool)) {
-            words.addAll(1, OPTIONS);
+            String program = words.remove(0);
+            words.addAll(0, replacement.apply(program));
         } else if (words.size() > 2
                 && SHELL.matcher(words.get(0)).matches()
                 && words.get(1).matches("-[eu]*c[eu]*")) {
-            Optional<String> script = script(unit, words.get(2), tool);
+            Optional<String> script = script(unit, words.get(2), tool, replacement);
             if (script.isEmpty()) {
                 return Optional.empty();
             }
@@ -64,9 +75,11 @@ final class UnitCommand {
     }
 
     /** Cuts the script after the tool, because what follows is the service itself. Only the tool writes to stdout. */
-    private static Optional<String> script(UnitFile unit, String script, String tool) {
-        Pattern call =
-                Pattern.compile("(?:exec\\s+)?((?:[^\\s=]*/)?" + Pattern.quote(tool) + ")(\\s.*)?", Pattern.DOTALL);
+    private static Optional<String> script(
+            UnitFile unit, String script, String tool, Function<String, List<String>> replacement) {
+        // The installer puts a path with special characters into double quotes.
+        String program = "(?:[^\\s=]*/)?" + Pattern.quote(tool) + "|\"[^\"]*/" + Pattern.quote(tool) + "\"";
+        Pattern call = Pattern.compile("(?:exec\\s+)?(" + program + ")(\\s.*)?", Pattern.DOTALL);
         Optional<String> obstacle = Optional.empty();
         Matcher command = SIMPLE_COMMAND.matcher(script);
         for (int start = 0;
@@ -86,8 +99,8 @@ final class UnitCommand {
                     throw unit.unsupported("the shell command '" + obstacle.get() + "'");
                 }
                 String arguments = found.group(2) == null ? "" : found.group(2);
-                return Optional.of("exec 3>&1 >&2; " + script.substring(0, start) + " exec " + found.group(1) + " "
-                        + String.join(" ", OPTIONS) + arguments + " >&3");
+                return Optional.of("exec 3>&1 >&2; " + script.substring(0, start) + " exec "
+                        + String.join(" ", replacement.apply(found.group(1))) + arguments + " >&3");
             }
         }
         return Optional.empty();

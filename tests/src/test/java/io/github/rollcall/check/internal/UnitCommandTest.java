@@ -59,6 +59,14 @@ class UnitCommandTest {
     }
 
     @Test
+    void aQuotedPathInAScriptIsTheTool() {
+        assertThat(checks(unit("ExecStart=/bin/sh -c 'exec \"/my tools/tool\" -v'"), "tool")
+                        .get(0)
+                        .get(2))
+                .endsWith("exec \"/my tools/tool\" --check --json -v >&3");
+    }
+
+    @Test
     void aScriptEndsWithTheTool() {
         assertThat(checks(
                                 unit(

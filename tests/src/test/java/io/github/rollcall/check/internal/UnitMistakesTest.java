@@ -2,10 +2,12 @@ package io.github.rollcall.check.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Mistakes in the example units that systemd accepts silently. {@code CheckUnitBootTest} makes them under systemd. */
 class UnitMistakesTest implements Systemd {
@@ -97,6 +100,9 @@ class UnitMistakesTest implements Systemd {
                 "elb-presence@app.service > TARGET_GROUPS=secret > line 1 > mean TARGET_GROUP?",
                 "elb-presence@app.service > leave_on=secret > line 1 > mean LEAVE_ON?",
                 "elb-presence@app.service > OPTIONS=--a|  --secret=b > line 2 > not NAME=VALUE",
+                "elb-presence@app.service > ROLLCALL_HTTP=secret > line 1 > neither",
+                "elb-presence@app.service > ROLLCALL_DRAIN_TIMOUT=secret > line 1 > mean ROLLCALL_DRAIN_TIMEOUT?",
+                "etcd-watch.service > ROLLCALL_OPTIONS=secret > line 1 > neither",
                 "lbmanager.service > secret > line 1 > not NAME=VALUE",
                 "lbmanager.service > =secret > line 1 > not NAME=VALUE"
             })
@@ -121,6 +127,55 @@ class UnitMistakesTest implements Systemd {
         assertThat(problems(SERVICE, text)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "elb-presence@app.service, ROLLCALL_DRAIN_TIMEOUT",
+        "server-with-presence.service, ROLLCALL_OPTIONS",
+        "lbmanager.service, ROLLCALL_OPTIONS",
+        "etcd-watch.service, ROLLCALL_HTTP"
+    })
+    void aVariableHasNoEffectOnAReplacedCommand(String unit, String variable) {
+        UnitFile replaced = example(unit, "[Service]|ExecStart=|ExecStart=/bin/tool");
+
+        assertThat(problems(unit, variable + "=1")).isEmpty();
+        assertThat(SettingsFile.problems(replaced, variable + "=1"))
+                .singleElement()
+                .asString()
+                .contains(variable, "was replaced");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd-in-group.service", "etcd-leave.service"})
+    void theOtherUnitsOfEtcdAcceptTheVariablesOfTheWatch(String unit) {
+        assertThat(problems(unit, "ROLLCALL_HTTP=:9104|ROLLCALL_WATCH_OPTIONS=-v"))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "elb-presence, --drain-timeout 60s, 160,",
+        "elb-presence, --drain-timeout 70s, 160, 170s",
+        "elb-presence, --drain-timeout=3m --linger 150 --stop-timeout 10s, 160, 350s",
+        "elb-presence, --drain-timeout 3m, 0,",
+        "elb-presence, --drain-timeout soon --linger, 160,",
+        "elb-presence, --drain-timeout 60s -- server --linger 1h, 180,",
+        "elb-presence, --register-only, 90,",
+        "etcd-presence, --linger 150s --drain-timeout 10m, 200,",
+        "etcd-presence, --linger 3m, 200, 220s",
+        "lbmanager, announce KEY --linger 3m, 180, 200s",
+        "lbmanager, --ha, 5,"
+    })
+    void aShortStopTimeoutIsAWarning(String tool, String arguments, int seconds, String suggested) {
+        StopTimeCheck check = new StopTimeCheck(new CommandLine(InProcess.tool(tool)).getCommandSpec(), arguments);
+
+        assertThat(check.against(Duration.ofSeconds(seconds)).stream())
+                .hasSize(suggested == null ? 0 : 1)
+                .allSatisfy(finding -> {
+                    assertThat(finding.result()).hasToString("warning");
+                    assertThat(finding.remedy()).contains("TimeoutStopSec=" + suggested);
+                });
+    }
+
     @Test
     void everyVariableThatTheToolsReadIsKnown() throws IOException {
         TreeSet<String> names = new TreeSet<>();
@@ -135,6 +190,8 @@ class UnitMistakesTest implements Systemd {
         }
         // The launcher sets this variable.
         names.remove("ROLLCALL_LC_ALL");
+        // Only the units of elb-presence read this variable.
+        names.remove("ROLLCALL_DRAIN_TIMEOUT");
 
         assertThat(names).contains("CLUSTERCRON_STORE");
         assertThat(problems("lbmanager.service", String.join("=|", names) + "="))

@@ -1,5 +1,6 @@
 package io.github.rollcall.install.boot;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.github.rollcall.harness.AwsProxy;
@@ -96,6 +97,26 @@ abstract class BootScene {
         if (!Files.exists(central)) {
             Files.createSymbolicLink(central, Servers.repository());
         }
+    }
+
+    /** Gives a guest commands that start the tools from this build. The map has the script's name for each command. */
+    void provideCommands(Guest guest, Map<String, String> tools) throws IOException {
+        Path jars = Files.createDirectory(folder.resolve("jars"));
+        for (Map.Entry<String, String> tool : tools.entrySet()) {
+            Path own = Files.createDirectory(jars.resolve(tool.getKey()));
+            for (Path jar : ToolRunner.classPath(tool.getValue())) {
+                Files.copy(jar, own.resolve(Integer.toHexString(jar.hashCode()) + ".jar"));
+            }
+            guest.program(
+                    "/usr/local/bin/" + tool.getKey(),
+                    "#!/bin/sh\nexec /opt/jdk/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '/opt/jars/"
+                            + tool.getKey() + "/*' " + tool.getValue() + " \"$@\"\n");
+        }
+        assertThat(ToolRunner.command("chmod", "-R", "a+rX", jars.toString())
+                        .run()
+                        .exit())
+                .isZero();
+        guest.bind(jars, "/opt/jars").bind(ToolRunner.NEWEST_JDK, "/opt/jdk");
     }
 
     /** Returns a published cloud-init file. */

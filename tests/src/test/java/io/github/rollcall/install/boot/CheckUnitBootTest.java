@@ -59,7 +59,8 @@ class CheckUnitBootTest extends BootScene {
                         "ELB_NAME=" + balancer + "\nOPTIONS=--termination-hook leave --aws-timeout 20s\n")
                 .write(
                         "/etc/default/server-with-presence",
-                        "ELB_NAME=" + balancer + "\nSERVER=/root/server --port 80\n")
+                        "ELB_NAME=" + balancer
+                                + "\nSERVER=/root/server --port 80\nROLLCALL_DRAIN_TIMEOUT=3m\nROLLCALL_OPTIONS=--linger 5s\n")
                 .write("/root/server", "#!/bin/sh\n")
                 .write("/etc/default/lbmanager", etcd)
                 .write(
@@ -72,11 +73,11 @@ class CheckUnitBootTest extends BootScene {
                 .write(
                         "/etc/default/etcd-in-group",
                         "ROLLCALL_BACKUP_URL=s3://" + bucket
-                                + "/etcd\nROLLCALL_WATCH_OPTIONS=--termination-hook leave\n")
+                                + "/etcd\nROLLCALL_HTTP=127.0.0.1:9200\nROLLCALL_WATCH_OPTIONS=--termination-hook leave\n")
                 .write(
                         "/etc/default/clustercron-report",
                         "CLUSTERCRON_STORE=s3://" + bucket + "/jobs\nCLUSTERCRON_OPTIONS=--slot 1h --aws-timeout 20s\n"
-                                + "CLUSTERCRON_FLEET=asg self\nCLUSTERCRON_COMMAND=/usr/bin/touch /run/report\n")
+                                + "CLUSTERCRON_FLEET=asg self\nCLUSTERCRON_COMMAND=/usr/bin/touch /run/report; TZ=UTC date\n")
                 .boot();
         guest.sh(
                 "chmod 755 /usr/local/bin/* /root/server; chmod 600 /etc/default/*; useradd --system etcd; groupadd docker");
@@ -92,14 +93,19 @@ class CheckUnitBootTest extends BootScene {
 
         Run presence = expect("elb-presence", "elb-presence@app", "hook/leave", "ok", "exists");
         expect(presence, "followed service", "ok", "app.service");
-        expect("elb-presence", "server-with-presence", "command", "failed", "/root/server");
+        softly.assertThat(presence.out()).doesNotContain("stop timeout");
+        Run server = expect("elb-presence", "server-with-presence", "command", "failed", "/root/server");
+        expect(server, "stop timeout", "warning", "is 3m, but a stop can take 275s");
         expect("lbmanager", "lbmanager", "keys", "warning", "/lbmanager-2");
         expect("lbmanager", "lbmanager-announce@app", "key", "ok", balancer + "/multiple/" + id);
         expect("etcd-presence", "etcd-presence", "notice rebalance", "ok", "can be read");
         expect("etcd-aws-cluster", "etcd-in-group", "next start", "ok", "restart");
-        expect("etcd-aws-cluster", "etcd-watch", "temporary folder", "ok", "writable for etcd");
+        Run watch = expect("etcd-aws-cluster", "etcd-watch", "temporary folder", "ok", "writable for etcd");
+        expect(watch, "--http", "ok", "127.0.0.1:9200");
         expect("etcd-aws-cluster", "etcd-leave", "etcd root role", "ok", "authorized");
-        Run job = expect("clustercron", "clustercron@report.timer", "command", "ok", "/usr/bin/touch");
+        Run job =
+                expect("clustercron", "clustercron@report.timer", "command line", "ok", "/bin/sh runs the whole line");
+        softly.assertThat(job.out()).contains("/usr/bin/touch is executable", "/date is executable");
         expect(job, "timer", "warning", "is not enabled");
         expect("clustercron", "clustercron@other", "unit", "failed", "/etc/default/clustercron-other");
         softly.assertThat(unchecked).isEmpty();
@@ -174,25 +180,8 @@ class CheckUnitBootTest extends BootScene {
 
     /** Installs the example units, and commands that start the tools from this build. */
     private void install() throws IOException {
-        Path jars = Files.createDirectory(folder.resolve("jars"));
-        for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
-            Path own = Files.createDirectory(jars.resolve(tool.getKey()));
-            for (Path jar : ToolRunner.classPath(tool.getValue())) {
-                Files.copy(jar, own.resolve(Integer.toHexString(jar.hashCode()) + ".jar"));
-            }
-            guest.write(
-                    "/usr/local/bin/" + tool.getKey(),
-                    "#!/bin/sh\nexec /opt/jdk/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '/opt/jars/"
-                            + tool.getKey() + "/*' " + tool.getValue() + " \"$@\"\n");
-        }
-        assertThat(ToolRunner.command("chmod", "-R", "a+rX", jars.toString())
-                        .run()
-                        .exit())
-                .isZero();
-        guest.bind(jars, "/opt/jars")
-                .bind(ToolRunner.NEWEST_JDK, "/opt/jdk")
-                .bind(Servers.unpacked("etcd-server"), "/opt/etcd")
-                .link("/usr/bin/etcd", "/opt/etcd/usr/bin/etcd");
+        provideCommands(guest, TOOLS);
+        guest.bind(Servers.unpacked("etcd-server"), "/opt/etcd").link("/usr/bin/etcd", "/opt/etcd/usr/bin/etcd");
         try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
             for (Path file : files.toList()) {
                 guest.write("/etc/systemd/system/" + file.getFileName(), Files.readString(file));

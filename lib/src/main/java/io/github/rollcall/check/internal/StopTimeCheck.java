@@ -1,0 +1,80 @@
+package io.github.rollcall.check.internal;
+
+import io.github.rollcall.tool.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Compares a unit's {@code TimeoutStopSec=} with the time that its tool may need to leave service. Pure. */
+@NullMarked
+final class StopTimeCheck {
+    /** {@code lbmanager announce} has no option for the time in which it deletes its key. */
+    private static final Duration KEY_DELETION = Duration.ofSeconds(10);
+
+    /** The suggested limit leaves this much time for the process to exit. */
+    private static final Duration MARGIN = Duration.ofSeconds(10);
+
+    private final CommandSpec tool;
+    private final List<String> words;
+
+    /**
+     * Creates the check of one command.
+     *
+     * @param commandLine the tool's arguments, with the values of the unit's variables
+     */
+    StopTimeCheck(CommandSpec tool, String commandLine) {
+        this.tool = tool;
+        this.words = Stream.of(commandLine.split("[\\s=]+"))
+                .takeWhile(word -> !word.equals("--"))
+                .toList();
+    }
+
+    /**
+     * Returns a warning if systemd could kill the tool before it has left service.
+     *
+     * @param limit the value of {@code TimeoutStopSec=}, where zero means no limit
+     */
+    Optional<Finding> against(Duration limit) {
+        Duration needed = needed();
+        if (limit.isZero() || limit.compareTo(needed) > 0) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.warning(
+                "TimeoutStopSec is " + Durations.format(limit) + ", but a stop can take " + Durations.format(needed)
+                        + ", so systemd may kill " + tool.name() + " while requests still arrive",
+                "set TimeoutStopSec=" + needed.plus(MARGIN).toSeconds()
+                        + "s with systemctl edit, or shorten the tool's waits"));
+    }
+
+    private Duration needed() {
+        if (words.stream().anyMatch(word -> word.matches("--(register-only|deregister-only|status|once)"))) {
+            return Duration.ZERO;
+        }
+        return switch (tool.name()) {
+            case "elb-presence" ->
+                value("--stop-timeout").plus(value("--drain-timeout")).plus(value("--linger"));
+            case "etcd-presence" -> value("--stop-timeout").plus(value("--linger"));
+            case "lbmanager" -> words.contains("announce") ? KEY_DELETION.plus(value("--linger")) : Duration.ZERO;
+            default -> Duration.ZERO;
+        };
+    }
+
+    private Duration value(String option) {
+        try {
+            return words.stream()
+                    .dropWhile(word -> !word.equals(option))
+                    .skip(1)
+                    .findFirst()
+                    .or(() -> Optional.ofNullable(tool.findOption(option)).map(OptionSpec::defaultValue))
+                    .map(Durations::parse)
+                    .orElse(Duration.ZERO);
+        } catch (IllegalArgumentException malformed) {
+            // The check of the command itself reports the value.
+            return Duration.ZERO;
+        }
+    }
+}
