@@ -40,7 +40,7 @@ class PastedHostAddressTest {
                         .replace("> /etc/default/etcd-presence", "")))
                 .contains("PRESENCE=--all --prefix web --host-ip " + expected + "\n");
         assertThat(output(between(setup, "/run/ca.key)\n", "rm /run/ca.key")))
-                .contains("subjectAltName=IP:" + expected + ",IP:127.0.0.1 ");
+                .contains("subjectAltName=IP:" + expected + ",IP:127.0.0.1,DNS:etcd.example.com ");
     }
 
     private static String between(String text, String start, String end) {

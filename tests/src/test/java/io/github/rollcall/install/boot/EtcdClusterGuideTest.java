@@ -3,14 +3,20 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.install.boot.Fleet.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Follows the guide for etcd on three guests, and on their three replacements. */
+/** Follows the guide for etcd on three nodes, on their three replacements, and on a client that outlives the nodes. */
 // The guide keeps the default --peer-timeout of 2 seconds, which expires if other tests take the processors.
 @Isolated
 class EtcdClusterGuideTest extends GuideScene {
+    private static final String DNS_NAME = "etcd.example.com";
+
     /** The guests' image has no AWS CLI. This command makes the same request, to which the role's policy applies. */
     private static final String S3_DOWNLOAD =
             """
@@ -22,10 +28,14 @@ class EtcdClusterGuideTest extends GuideScene {
     @Test
     void aClusterWithTlsIsRestoredAfterATotalLoss() throws Exception {
         open("etcd-cluster.md", "etcd", guest -> guest.program("/usr/local/bin/aws", S3_DOWNLOAD));
-        release("etcd-aws-cluster");
+        release("etcd-aws-cluster", "lbmanager");
+        String zone = moto.zone(DNS_NAME);
+        guide.with("ZONE_ID", zone);
 
         grantThePolicy();
         guide.run(workstation, "/CN=etcd-ca");
+        guide.run(workstation, "/CN=client");
+        Guest client = bootClient();
         guide.save(workstation, "#!/bin/sh", "setup.sh");
         guide.run(workstation, "set-desired-capacity");
         List<Instance> founders = fleet.inService();
@@ -33,7 +43,9 @@ class EtcdClusterGuideTest extends GuideScene {
                         founder.lifecycle().completions())
                 .containsExactly("join CONTINUE"));
         Guest node = founders.get(0).guest();
+        followDns(client, zone, founders);
         guide.run(node, "--check-unit");
+        guide.run(client, "etcdctl put drill");
         guide.run(node, "--verify-backup");
         for (int port : List.of(2379, 2380)) {
             String request =
@@ -47,7 +59,29 @@ class EtcdClusterGuideTest extends GuideScene {
         guide.run(workstation, "terminate-instances");
         List<Instance> replacements = fleet.inService();
         assertThat(replacements).hasSize(3).doesNotContainAnyElementsOf(founders);
-        guide.run(replacements.get(0).guest(), "etcdctl get drill");
+        followDns(client, zone, replacements);
+        guide.await(client, "etcdctl get drill");
         guide.assertFollowed();
+    }
+
+    /** Boots a guest outside the group, with etcdctl and the files that the reader copies from the workstation. */
+    private Guest bootClient() throws IOException {
+        Guest client = guest("i-0123456789abcdef0");
+        for (String file : List.of("ca.pem", "client.pem", "client.key")) {
+            client.write("/" + file, Files.readString(workstation.folder().resolve(file)));
+        }
+        client.boot().sh("apt-get update; apt-get install -y etcd-client");
+        return client;
+    }
+
+    /** Waits until Route 53 has exactly these nodes. moto serves no DNS, so the record is copied to the client's hosts file. */
+    private void followDns(Guest client, String zone, List<Instance> nodes) {
+        Set<String> expected =
+                nodes.stream().map(node -> node.guest().address()).collect(Collectors.toSet());
+        nodes.get(0).guest().eventually(DNS_NAME + " has the addresses " + expected, () -> Set.copyOf(
+                        moto.addresses(zone, DNS_NAME))
+                .equals(expected));
+        client.sh("printf '%s " + DNS_NAME + "\\n' " + String.join(" ", moto.addresses(zone, DNS_NAME))
+                + " > /etc/hosts");
     }
 }
