@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
             "64:unknown option or malformed value",
             "69:with --check, Docker, etcd or AWS is unreachable",
             "70:internal error",
-            "75:etcd did not confirm the deletion within --stop-timeout; the keys expire",
+            "75:etcd did not confirm the deletion within --stop-timeout, so the keys expire; or a hook was not completed",
             "77:etcd, Docker or the metadata service refused access at the start; with --check, also AWS",
             "78:invalid configuration, such as an unreadable certificate or an unknown host address; with --check, also a bad label"
         },

@@ -50,7 +50,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
             "65:a key is malformed",
             "69:AWS, etcd or the --from URL is unreachable",
             "70:internal error",
-            "75:AWS throttled or refused a member, removals are held back, or purge was cancelled",
+            "75:AWS throttled or refused a member, removals are held back, a hook was not completed, or purge was cancelled",
             "77:access was denied by AWS or etcd",
             "78:a load balancer is missing or full, or the configuration is invalid"
         },

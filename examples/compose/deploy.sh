@@ -8,6 +8,9 @@
 #
 #   JOIN_SECONDS   how long the load balancer needs to send traffic to a new target (default: 60)
 #   DRAIN_SECONDS  how long requests still arrive after a target is deregistered (default: 30)
+#
+# During a deployment, the labels of the empty volume PROJECT_SERVICE_deploying record the original number of replicas.
+# If that volume is pruned and the deployment is then interrupted, the next run keeps the increased number.
 
 # Lists of container IDs are split into words on purpose.
 # shellcheck disable=SC2086
