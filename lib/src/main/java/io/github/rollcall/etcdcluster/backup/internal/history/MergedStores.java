@@ -6,6 +6,15 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Finds history numbers that contradict each other. Each store counts from 1, so after two stores have been merged, a lower number
  * can have the newer data. The running cluster's next backup gets the highest number, which ends the contradiction.
+ *
+ * <p>A history with a lower number may continue the chosen history in these cases:
+ *
+ * <ul>
+ *   <li>It was restored from the chosen history's cluster.
+ *   <li>It is the same cluster with a higher revision, and a restore started the chosen history.
+ *   <li>It shares its number with another history of the group, and has a higher revision of the same cluster or a later backup of
+ *       another cluster.
+ * </ul>
  */
 @NullMarked
 final class MergedStores {
