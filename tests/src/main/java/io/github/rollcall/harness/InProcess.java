@@ -253,6 +253,7 @@ public final class InProcess implements ToolCommand {
         }
 
         /** As if this signal had come. @param name without {@code SIG}: TERM, INT or HUP */
+        @Override
         public Run signal(String name) {
             shutdown.signalled(name, Log.of("test"));
             return this;

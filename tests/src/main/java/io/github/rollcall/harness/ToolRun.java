@@ -21,6 +21,9 @@ public interface ToolRun extends AutoCloseable {
     /** Whether it still runs. */
     boolean isAlive();
 
+    /** Sends a signal, whose name is given without {@code SIG}. */
+    ToolRun signal(String name);
+
     @Override
     void close();
 

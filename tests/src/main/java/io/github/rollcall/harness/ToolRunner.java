@@ -436,6 +436,7 @@ public final class ToolRunner implements ToolCommand {
         }
 
         /** Sends a signal to it, and to it alone. @param name without {@code SIG} */
+        @Override
         public Run signal(String name) {
             Servers.signal(process, name);
             return this;

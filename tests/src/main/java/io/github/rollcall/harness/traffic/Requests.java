@@ -1,0 +1,85 @@
+package io.github.rollcall.harness.traffic;
+
+import io.github.rollcall.harness.ToolRun;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Sends 30 requests per second to a loopback port, without waiting for responses. A tenth of them take 2 seconds. */
+final class Requests implements AutoCloseable {
+    static final int PER_SECOND = 30;
+
+    private static final Duration SLOW = Duration.ofSeconds(2);
+
+    /** The requests of 15 minutes. A scene that needs more has hung. */
+    private static final int MOST = 15 * 60 * PER_SECOND;
+
+    private final int port;
+    private final Random random = new Random(1);
+    private final List<Future<Boolean>> sent = new ArrayList<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    Requests(int port) {
+        this.port = port;
+        var unused = timer.scheduleAtFixedRate(this::sendNext, 0, 1_000_000 / PER_SECOND, TimeUnit.MICROSECONDS);
+    }
+
+    private synchronized void sendNext() {
+        if (sent.size() < MOST) {
+            // If exactly every tenth request were slow, round robin would send all slow requests to one host.
+            Duration work = random.nextInt(10) == 0 ? SLOW : Duration.ZERO;
+            sent.add(threads.submit(() -> succeeds(port, work)));
+        }
+    }
+
+    /**
+     * Sends one request, and returns true if the response is complete and has status 200. It uses a plain socket, because the JDK's
+     * HTTP clients silently repeat some failed requests.
+     */
+    static boolean succeeds(int port, Duration work) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout((int) ToolRun.PATIENCE.toMillis());
+            socket.getOutputStream()
+                    .write(("GET /" + work.toMillis() + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return response.startsWith("HTTP/1.0 200 ") && response.endsWith(WebServer.BODY);
+        } catch (SocketTimeoutException e) {
+            throw new UncheckedIOException("the load balancer does not respond", e);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Stops sending, waits for the outstanding responses, and counts the failures. */
+    synchronized Losses finish() throws InterruptedException, ExecutionException {
+        timer.shutdown();
+        if (sent.size() == MOST) {
+            throw new IllegalStateException("the scene did not end within " + MOST + " requests");
+        }
+        List<Boolean> successes = new ArrayList<>();
+        for (Future<Boolean> request : sent) {
+            successes.add(request.get());
+        }
+        return Losses.of(successes, PER_SECOND);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        threads.shutdownNow();
+    }
+}

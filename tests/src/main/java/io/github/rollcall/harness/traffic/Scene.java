@@ -1,0 +1,69 @@
+package io.github.rollcall.harness.traffic;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** An event in a fleet that serves requests. The longest scenes come first. */
+public enum Scene {
+    SCALE_IN("scale-in", 2),
+    SPOT("Spot interruption", 2),
+    ROLL("roll that waits for each host", 2),
+    HASTY_ROLL("roll that does not wait", 2),
+    RESTART_ONE("restart of one host", 2),
+    RESTART_ALL("restart of all hosts", 2),
+    RESTART_ONLY("restart of the only host", 1);
+
+    private final String title;
+    private final int hostCount;
+
+    Scene(String title, int hostCount) {
+        this.title = title;
+        this.hostCount = hostCount;
+    }
+
+    /** Returns the name of the scene in a table. */
+    public String title() {
+        return title;
+    }
+
+    int hostCount() {
+        return hostCount;
+    }
+
+    /** Returns when every host is in service again or has shut down. */
+    void play(List<WebHost> hosts) throws IOException, InterruptedException, ExecutionException {
+        switch (this) {
+            case SCALE_IN -> hosts.get(0).scaleIn();
+            case SPOT -> hosts.get(0).interruptSpot();
+            case RESTART_ONE, RESTART_ONLY -> hosts.get(0).restart().awaitInService();
+            case RESTART_ALL -> restartTogether(hosts);
+            case ROLL -> {
+                for (WebHost host : hosts) {
+                    host.restart().awaitInService();
+                }
+            }
+            case HASTY_ROLL -> {
+                for (WebHost host : hosts) {
+                    host.restart();
+                }
+                hosts.forEach(WebHost::awaitInService);
+            }
+        }
+    }
+
+    private static void restartTogether(List<WebHost> hosts) throws InterruptedException, ExecutionException {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<WebHost> restart :
+                    hosts.stream().map(host -> threads.submit(host::restart)).toList()) {
+                restart.get().awaitInService();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.github.rollcall.harness.traffic;
+
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+
+/**
+ * An instance with a web server and a contender's daemon. As with {@code elb-presence@.service}, the daemon starts after the
+ * server, and the server stops after the daemon has exited.
+ */
+final class WebHost implements AutoCloseable {
+    /** The time for which a restarting server refuses connections. */
+    private static final Duration SERVER_RESTART = Duration.ofSeconds(3);
+
+    /** If the daemon fails during a restart, the unit's first {@code ExecStopPost=} waits this long. */
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
+
+    private static final Duration SPOT_NOTICE = Duration.ofMinutes(2);
+
+    private final Balancer group;
+    private final MetadataServer metadata;
+    private final ScalingInstance instance;
+    private final WebServer server = new WebServer();
+    private final Optional<ToolCommand> command;
+    private final List<Integer> exitCodes = new CopyOnWriteArrayList<>();
+    private volatile Optional<ToolRun> daemon;
+
+    /** Starts a host that its Auto Scaling group has already registered. Both groups have the same name. */
+    WebHost(int number, StrictAws aws, String groupName, Contender contender) throws IOException {
+        String id = "i-%017x".formatted(number);
+        group = aws.targetGroup(groupName).with(id);
+        metadata = MetadataServer.of(id, "10.0.0." + number);
+        instance = aws.group(groupName).instance(id).on(metadata);
+        command = contender.daemon().map(tool -> tool.aws(aws.url())
+                .on(metadata)
+                .env("TARGET_GROUP", groupName)
+                .env("HOST_ID", id));
+        daemon = command.map(ToolCommand::start);
+    }
+
+    String id() {
+        return instance.id();
+    }
+
+    int port() {
+        return server.port();
+    }
+
+    List<Integer> exitCodes() {
+        return List.copyOf(exitCodes);
+    }
+
+    /** Restarts the server. Like {@code systemctl restart}, it returns before the host is in service again. */
+    WebHost restart() throws IOException, InterruptedException {
+        if (!stopDaemon()) {
+            Thread.sleep(PAUSE_AFTER_FAILURE.toMillis());
+        }
+        server.stop();
+        Thread.sleep(SERVER_RESTART.toMillis());
+        server.startAgain();
+        daemon = command.map(ToolCommand::start);
+        return this;
+    }
+
+    void awaitInService() {
+        daemon.ifPresent(run -> run.awaitSaid(": ready", 1));
+        Awaitility.await(id() + " in service").until(() -> group.state(id()) == Balancer.State.HEALTHY);
+    }
+
+    /** Issues a Spot notice, and shuts down when it expires. Without Capacity Rebalancing, Auto Scaling ignores the notice. */
+    void interruptSpot() throws IOException, InterruptedException {
+        metadata.spotNotice("terminate", Instant.now().plus(SPOT_NOTICE));
+        Thread.sleep(SPOT_NOTICE.toMillis());
+        shutDown();
+    }
+
+    /** Does what Auto Scaling does with an attached target group: it deregisters the host, waits for the delay, and shuts down. */
+    void scaleIn() throws IOException, InterruptedException {
+        instance.terminateAfter(group.deregistrationDelay());
+        group.deregister(new Member(id(), null));
+        Thread.sleep(group.deregistrationDelay().toMillis());
+        shutDown();
+    }
+
+    private void shutDown() throws IOException {
+        stopDaemon();
+        server.stop();
+    }
+
+    /** Returns false if the daemon has exited with an error. */
+    private boolean stopDaemon() {
+        Optional<Integer> exitCode = daemon.map(run -> run.signal("TERM").exit());
+        exitCode.ifPresent(exitCodes::add);
+        return exitCode.orElse(0) == 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        // A daemon in this process cannot be killed. Without a delay, it exits quickly.
+        group.deregistrationDelay(Duration.ZERO);
+        try (server;
+                metadata) {
+            daemon.ifPresent(run -> {
+                run.close();
+                run.exit();
+            });
+        }
+    }
+}
