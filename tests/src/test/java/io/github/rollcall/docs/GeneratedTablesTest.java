@@ -1,5 +1,6 @@
 package io.github.rollcall.docs;
 
+import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.harness.InProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -26,11 +28,24 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 class GeneratedTablesTest {
     private static final Pattern TABLE = Pattern.compile(
-            "(<!-- (?:([\\w ]+) )?(options|exit codes) of (\\w+)(?: (\\w+))? -->\\n)(.*?)(<!-- end -->)",
+            "(<!-- (?:([\\w ,-]+) )?(options|exit codes) of (\\w+)(?: (\\w+))? -->\\n)(.*?)(<!-- end -->)",
             Pattern.DOTALL);
 
     /** Headings of options that tools share, which stand once for all, in operating.md. */
-    private static final Set<String> SHARED = Set.of("AWS", "etcd", "Log", "Monitoring", "This instance");
+    private static final Set<String> SHARED = Set.of(
+            "AWS",
+            "etcd",
+            "Log",
+            "Monitoring",
+            "This instance",
+            "Checking the set-up",
+            "Instance lifecycle",
+            "Lifecycle hooks",
+            "S3");
+
+    /** A tool's table ends with the names of these shared options, so that a search of its page finds them. */
+    private static final List<String> NAMED =
+            List.of("--check", "--check-unit", "--leave-on", "--launch-hook", "--termination-hook", "--kms-key");
 
     static List<Path> pages() throws IOException {
         return PagesTest.pages().stream()
@@ -65,11 +80,14 @@ class GeneratedTablesTest {
         List<OptionSpec> options = new ArrayList<>(command.options());
         Map<String, CommandSpec> mixins = new TreeMap<>(command.mixins());
         if (group != null) {
-            CommandSpec mixin = mixins.values().stream()
-                    .filter(m -> heading(m).equals(group))
-                    .findFirst()
-                    .orElseThrow();
-            options.removeIf(option -> mixin.findOption(option.longestName()) == null);
+            List<CommandSpec> selected = Stream.of(group.split(", "))
+                    .map(name -> allMixins(command)
+                            .filter(mixin -> heading(mixin).equals(name))
+                            .findFirst()
+                            .orElseThrow())
+                    .toList();
+            options.removeIf(
+                    option -> selected.stream().allMatch(mixin -> mixin.findOption(option.longestName()) == null));
         } else {
             removeShared(mixins, options);
         }
@@ -81,7 +99,21 @@ class GeneratedTablesTest {
                         .map(option -> "| `" + String.join("`, `", option.names())
                                 + (option.arity().max() == 0 ? "" : " " + cell(option.paramLabel()))
                                 + "` | " + cell(String.join(" ", option.renderedDescription())) + " |\n")
-                        .collect(Collectors.joining());
+                        .collect(Collectors.joining())
+                + (group == null ? sharedRow(command) : "");
+    }
+
+    private static String sharedRow(CommandSpec command) {
+        return NAMED.stream()
+                .filter(name -> command.findOption(name) != null)
+                .collect(Collectors.joining(
+                        "`, `",
+                        "| `",
+                        "` and others | See the [shared options](operating.md#options-that-tools-share) |\n"));
+    }
+
+    private static Stream<CommandSpec> allMixins(CommandSpec command) {
+        return command.mixins().values().stream().flatMap(mixin -> Stream.concat(Stream.of(mixin), allMixins(mixin)));
     }
 
     private static void removeShared(Map<String, CommandSpec> mixins, List<OptionSpec> options) {
@@ -95,7 +127,9 @@ class GeneratedTablesTest {
     }
 
     private static String heading(CommandSpec mixin) {
-        return mixin.usageMessage().optionListHeading().replace(":%n", "");
+        return mixin.userObject() instanceof S3Options
+                ? "S3"
+                : mixin.usageMessage().optionListHeading().replace(":%n", "");
     }
 
     private static String exitCodes(CommandSpec command) {
