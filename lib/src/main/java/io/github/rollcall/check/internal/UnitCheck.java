@@ -133,8 +133,11 @@ public final class UnitCheck {
                             "settings file",
                             Finding.warning(
                                     file + ": " + String.join("; ", problems), "correct or delete these lines")));
-        } catch (IOException | RollcallException e) {
-            return Optional.of(new Row("settings file", Finding.notChecked("cannot read " + file)));
+        } catch (RollcallException e) {
+            return Optional.of(new Row("settings file", Finding.notChecked(e.problem())));
+        } catch (IOException e) {
+            return Optional.of(new Row(
+                    "settings file", Finding.notChecked("cannot read " + file + ": " + RollcallException.reason(e))));
         }
     }
 
