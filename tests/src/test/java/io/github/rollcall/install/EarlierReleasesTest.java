@@ -97,7 +97,14 @@ class EarlierReleasesTest {
     void aCopyWithoutHistoryNamesTheMissingCommit() throws IOException {
         Path copy = Files.createDirectory(folder.resolve("copy"));
         Run copied = ToolRunner.command("cp", "-r", "--parents", "jbang", "jbang-catalog.json", "pom.xml")
-                .args("lib/pom.xml", "lib/all", "lib/commit", "lib/releases", "lib/src", copy.toString())
+                .args(
+                        "lib/pom.xml",
+                        "lib/all",
+                        "lib/bootstrap",
+                        "lib/commit",
+                        "lib/releases",
+                        "lib/src",
+                        copy.toString())
                 .start(ToolRunner.root(), "");
         assertThat(copied.exit()).as("%s", copied).isZero();
         Path script = Files.writeString(folder.resolve("Mine.java"), "//DEPS io.github.rollcall:rollcall:0.1.0\n");

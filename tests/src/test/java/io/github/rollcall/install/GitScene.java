@@ -26,7 +26,7 @@ abstract class GitScene {
         Path fork = Files.createDirectory(folder.resolve("fork"));
         sh(
                 ToolRunner.root(),
-                "cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit lib/releases lib/src scripts "
+                "cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit lib/bootstrap lib/releases lib/src scripts "
                         + fork);
         sh(
                 fork,

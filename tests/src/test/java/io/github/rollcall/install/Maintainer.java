@@ -26,7 +26,7 @@ public final class Maintainer {
         GitScene.sh(
                 ToolRunner.root(),
                 "cp -r --parents .github examples jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit"
-                        + " lib/releases lib/src scripts " + checkout);
+                        + " lib/bootstrap lib/releases lib/src scripts " + checkout);
         GitScene.sh(
                 checkout,
                 """

@@ -76,7 +76,7 @@ class BootstrapTest {
         Path checkout = Files.createDirectories(folder.resolve("small"));
         shell("cd '" + ToolRunner.root()
                 + "' && cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit "
-                + "lib/releases lib/src/main/resources/io/github/rollcall/install/caller-environment.sh "
+                + "lib/bootstrap lib/releases lib/src/main/resources/io/github/rollcall/install/caller-environment.sh "
                 + ONE_CLASS + " '" + checkout + "'");
         return checkout;
     }
