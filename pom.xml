@@ -39,6 +39,11 @@
     <awssdk.classic.version>2.41.18</awssdk.classic.version>
     <prometheus.version>1.8.0</prometheus.version>
     <docker-java.version>3.7.1</docker-java.version>
+    <!--
+      HttpClient and its Docker transport are neither managed here nor part of rollcall-all, because that would change the
+      versions that users' scripts get. scripts/EtcdPresence.java repeats both versions.
+    -->
+    <httpclient5.version>5.6.5</httpclient5.version>
     <jetcd.version>0.8.7</jetcd.version>
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.21.Final</netty.version>

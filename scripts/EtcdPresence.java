@@ -10,7 +10,8 @@
 //DEPS software.amazon.awssdk:url-connection-client
 //DEPS io.etcd:jetcd-core
 //DEPS com.github.docker-java:docker-java-core
-//DEPS com.github.docker-java:docker-java-transport-zerodep
+//DEPS com.github.docker-java:docker-java-transport-httpclient5:3.7.1
+//DEPS org.apache.httpcomponents.client5:httpclient5:5.6.5
 //DEPS io.prometheus:prometheus-metrics-core
 //DEPS io.prometheus:prometheus-metrics-exposition-textformats
 //DEPS net.java.dev.jna:jna

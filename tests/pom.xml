@@ -142,6 +142,18 @@
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
+      <artifactId>docker-java-transport-httpclient5</artifactId>
+      <version>${docker-java.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <version>${httpclient5.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-transport-zerodep</artifactId>
       <scope>test</scope>
     </dependency>
@@ -170,7 +182,7 @@
         <configuration>
           <trimStackTrace>true</trimStackTrace>
           <systemPropertyVariables>
-            <rollcall.jbang.most>145</rollcall.jbang.most>
+            <rollcall.jbang.most>155</rollcall.jbang.most>
           </systemPropertyVariables>
           <!--
             This JVM mostly waits for processes, so the second compiler does not pay for itself. Explicit collections are off

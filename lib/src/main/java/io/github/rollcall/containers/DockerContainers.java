@@ -15,7 +15,6 @@ import com.github.dockerjava.core.DefaultDockerCmdExecFactory;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.transport.DockerHttpClient;
-import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.github.rollcall.containers.internal.docker.Bindings;
 import io.github.rollcall.containers.internal.docker.ContainerDetails;
 import io.github.rollcall.containers.internal.docker.DockerNetwork;
@@ -235,12 +234,7 @@ public final class DockerContainers {
     }
 
     private DockerHttpClient http(Duration silence) {
-        return new ZerodepDockerHttpClient.Builder()
-                .dockerHost(endpoint.uri())
-                .sslConfig(endpoint.tls())
-                .connectionTimeout(timeout)
-                .responseTimeout(silence)
-                .build();
+        return DockerTransport.open(endpoint, timeout, silence);
     }
 
     /** What a failure comes to, in no parser's or proxy's words. @throws Error where it failed by that, in this process */

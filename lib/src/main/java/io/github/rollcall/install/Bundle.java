@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** Makes bundles: a {@link ToolFolder} with a Java runtime of its own in an archive, to be unpacked anywhere. */
 public final class Bundle {
     /** Of the runtime: what jdeps finds in the tools' jars, but for windows and the compiler, which no tool uses. */
-    static final String MODULES = "java.naming,java.security.jgss,java.sql,jdk.httpserver,jdk.jfr,jdk.unsupported,"
-            // Found by name at run time only; part of java.base since JDK 22.
-            + "jdk.crypto.ec";
+    static final String MODULES =
+            "java.naming,java.security.jgss,java.sql,jdk.httpserver,jdk.jfr,jdk.net,jdk.unsupported,"
+                    // Found by name at run time only; part of java.base since JDK 22.
+                    + "jdk.crypto.ec";
     /** As Debian and Docker name it. */
     static final String ARCHITECTURE = System.getProperty("os.arch").replace("aarch64", "arm64");
 

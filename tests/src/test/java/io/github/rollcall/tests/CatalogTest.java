@@ -124,9 +124,11 @@ class CatalogTest {
             for (Path jar : jars) {
                 mebibytes += Files.size(jar) / 1024.0 / 1024.0;
             }
+            // etcd-presence needs HttpClient for Docker.
+            String clients = "netty-nio-client|apache5?-client" + (alias.equals("etcd-presence") ? "" : "|httpclient");
             assertThat(jars).as("no HTTP client beside the JDK's").isNotEmpty().noneMatch(jar -> jar.getFileName()
                     .toString()
-                    .matches("(netty-nio-client.*|apache-client.*|httpclient.*)"));
+                    .matches("(" + clients + ").*"));
 
             Matcher line = Pattern.compile("\\| `" + alias + "` \\| ([0-9.]+) MiB \\| (\\d+) \\|")
                     .matcher(page);
