@@ -543,7 +543,26 @@
         </plugins>
       </build>
     </profile>
-    <!-- Signing and sending it, by those who may: see docs/releasing.md. -->
+    <!--
+      Publishes the library to Maven Central. You need:
+
+      * A namespace that you have verified in Maven Central's portal, as the groupId.
+      * The entries url, scm and developers for your repository in this file.
+      * The portal's token as the server "central" in ~/.m2/settings.xml.
+      * A signing key that is on the public key servers.
+
+      Check out the release's tag, and run:
+
+        mvn -Prelease,central -pl lib/all -am -Drollcall.commit="$(lib/commit)" clean deploy
+
+      This builds rollcall and rollcall-all with their sources and Javadoc, signs them and the three POMs, and uploads them. The
+      portal validates the upload and waits for you to choose "Publish". After that, the version cannot be changed or withdrawn.
+
+      With -DskipPublishing=true, nothing is uploaded, and the result is target/central-publishing/central-bundle.zip. The build
+      is reproducible on the same JDK. Another maintainer can compare the files using this command, which needs no key:
+
+        mvn -Prelease -pl lib/all -am package
+    -->
     <profile>
       <id>central</id>
       <build>
