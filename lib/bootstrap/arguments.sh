@@ -51,11 +51,11 @@ qualify() {
   fi
 }
 
-# Moves rest to args, with an @ doubled, because JBang would read a file.
+# Moves rest to args, with an @ doubled if JBang's parser would read a file.
 all_through_jbang() {
   local arg
   for arg in ${rest[@]+"${rest[@]}"}; do
-    case $arg in @*) arg=@$arg ;; esac
+    case $arg in @*) has_new_parser || arg=@$arg ;; esac
     args+=("$arg")
   done
   rest=()
