@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.bertramlabs.plugins.hcl4j.HCLParser;
+import io.github.rollcall.harness.IamPolicy;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -10,6 +11,7 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +69,7 @@ class FleetRecipesTest {
                         .collect(Collectors.toSet()))
                 .isEqualTo(variables);
         assertThat(text.lines()
-                        .flatMap(line -> Pattern.compile("\\b(data\\.)?(aws_\\w+)\\.(\\w+)\\.")
+                        .flatMap(line -> Pattern.compile("\\b(data\\.)?(aws_\\w+)\\.(\\w+)")
                                 .matcher(line)
                                 .results()
                                 .map(found -> (found.group(1) == null ? "resource" : "data") + " \"" + found.group(2)
@@ -76,7 +78,6 @@ class FleetRecipesTest {
                 .isNotEmpty()
                 .allSatisfy(reference -> assertThat(text).contains(reference + " {"));
         assertThat(text).as("China's and GovCloud's ARNs begin otherwise").doesNotContain("arn:aws:");
-        assertThat(EXAMPLES.resolve("iam/etcd-aws-cluster.json")).exists();
     }
 
     @Test
@@ -89,7 +90,7 @@ class FleetRecipesTest {
     }
 
     @Test
-    void stackMakesAGroupWithTheHookAndTheUserData() throws Exception {
+    void stackMakesAGroupWithTheUserData() throws Exception {
         try (Moto moto = Moto.start()) {
             String subnet = moto.ec2.describeSubnets().subnets().get(0).subnetId();
             String security =
@@ -127,33 +128,62 @@ class FleetRecipesTest {
             assertThat(new String(Base64.getDecoder().decode(userData), StandardCharsets.UTF_8))
                     .isEqualTo(withBackups("s3://" + bucket + "/etcd"))
                     .contains("\n      ROLLCALL_BACKUP_URL=s3://" + bucket, "\n      ROLLCALL_START_OPTIONS=");
-            // moto makes no hooks of a stack.
-            assertThat(Files.readString(STACK))
-                    .contains(
-                            "LifecycleHookName: join\n",
-                            "LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING\n",
-                            "DefaultResult: ABANDON\n",
-                            "LifecycleHookName: leave\n",
-                            "LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING\n",
-                            "DefaultResult: CONTINUE\n");
+        }
+    }
+
+    /** This test reads the stack's text, because moto does not create a stack's hooks. */
+    @Test
+    void bothRecipesAbandonAFailedJoinAndContinueAfterAFailedLeave() throws Exception {
+        String hookValues =
+                "(?:LifecycleHookName: |_hook \\{\\s+name += \"|:EC2_INSTANCE_|Result: |_result += \")(\\w+)";
+        for (Path recipe : List.of(STACK, EXAMPLES.resolve("terraform/main.tf"))) {
+            assertThat(all(hookValues, withoutComments(recipe)))
+                    .as("%s", recipe)
+                    .containsExactly("join", "LAUNCHING", "ABANDON", "leave", "TERMINATING", "CONTINUE");
         }
     }
 
     @Test
-    void bothRecipesGrantEveryActionOfTheIamExamples() throws Exception {
-        String terraform = Files.readString(EXAMPLES.resolve("terraform/main.tf"))
-                + Files.readString(EXAMPLES.resolve("iam/etcd-aws-cluster.json"));
-        for (String policy : List.of("etcd-aws-cluster", "etcd-backups", "lifecycle-hooks")) {
-            List<String> actions = Pattern.compile("\"((?:s3|ec2|autoscaling):\\w+)\"")
-                    .matcher(Files.readString(EXAMPLES.resolve("iam/" + policy + ".json")))
-                    .results()
-                    .map(found -> found.group(1))
-                    .toList();
-
-            assertThat(actions).isNotEmpty();
-            assertThat(terraform).contains(actions);
-            assertThat(Files.readString(STACK)).contains(actions);
+    void terraformGrantsTheInstancesExactlyTheActionsOfTheIamExamples() throws Exception {
+        String terraform = withoutComments(EXAMPLES.resolve("terraform/main.tf"));
+        List<String> policies = new ArrayList<>();
+        for (String policy : all("(?s)resource \"aws_iam_role_policy\" (.*?)\n}", terraform)) {
+            assertThat(policy).containsPattern("role += aws_iam_role.etcd.id");
+            policies.add(policy);
+            for (String file : all("file\\(\"\\$\\{path.module}/([^\"]+)", policy)) {
+                policies.add(Files.readString(EXAMPLES.resolve("terraform").resolve(file)));
+            }
         }
+
+        assertGrantsTheExamples(String.join("\n", policies));
+        assertThat(terraform).contains("= aws_iam_role.etcd.name", "= aws_iam_instance_profile.etcd.arn");
+    }
+
+    @Test
+    void stackGrantsTheInstancesExactlyTheActionsOfTheIamExamples() throws Exception {
+        String stack = withoutComments(STACK);
+
+        assertGrantsTheExamples(String.join("\n", all("(?s)\n +Policies:\n(.*?)\n  \\w", stack)));
+        assertThat(stack).contains("- !Ref Role\n", "Arn: !GetAtt Profile.Arn\n");
+    }
+
+    private static void assertGrantsTheExamples(String policies) {
+        assertThat(all("Effect\\W+(\\w+)", policies)).containsOnly("Allow");
+        assertThat(all("[\" ](\\w+:[A-Z*][\\w*]*)", policies))
+                .hasSameElementsAs(IamPolicy.of("etcd-aws-cluster", "etcd-backups", "lifecycle-hooks")
+                        .actions());
+    }
+
+    private static String withoutComments(Path file) throws Exception {
+        return Files.readString(file).replaceAll("(?m)^ *#.*\n", "");
+    }
+
+    private static List<String> all(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     /** Returns the user data with the changes that the Terraform example makes to it. */
