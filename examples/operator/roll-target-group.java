@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +48,8 @@ import picocli.CommandLine.Parameters;
                         + " deregistered. The next run starts with that instance. With exit code 0, every instance that"
                         + " was listed at the start and is registered at the end has had the command.")
 class RollTargetGroup extends Tool {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
     @Parameters(
             index = "0",
             paramLabel = "TARGET_GROUP",
@@ -81,21 +84,22 @@ class RollTargetGroup extends Tool {
             throw new RollcallException(ExitCode.USAGE, "COMMAND is missing");
         }
         Rollcall rc = Rollcall.of(aws);
-        roll(rc, id -> deploy(rc, id));
+        roll(rc, id -> deploy(rc, id), System::nanoTime, Shutdown.byCode()::sleepUnlessStopped);
         return ExitCode.OK;
     }
 
     /** Returns normally only if every instance that was listed at the start and is registered at the end has been deployed. */
-    void roll(Rollcall rc, Consumer<String> deploy) {
+    void roll(Rollcall rc, Consumer<String> deploy, LongSupplier nanoTime, Predicate<Duration> pause) {
         // No instance is out yet, so the roll does not wait if AWS is unreachable or there are no credentials.
         Listing start = read(rc, failure -> !AwsErrors.code(failure).isEmpty());
         checkAllInService(start);
         // The instances that an earlier run left out come first.
         Set<String> pending = start.ids();
         while (!pending.isEmpty()) {
-            Listing now = read(rc, failure -> true);
-            Optional<String> next =
-                    pending.stream().filter(now::isRegisteredOrLeftOut).findFirst();
+            Listing now = start.ids().size() > 1
+                    ? awaitAnotherInService(rc, pending, nanoTime, pause)
+                    : read(rc, failure -> true);
+            Optional<String> next = now.next(pending);
             if (next.isEmpty()) {
                 warnAboutSkipped(pending, start, now);
                 return;
@@ -131,6 +135,18 @@ class RollTargetGroup extends Tool {
             return members.stream().filter(member -> member.id().equals(id));
         }
 
+        Optional<String> next(Set<String> pending) {
+            return pending.stream().filter(this::isRegisteredOrLeftOut).findFirst();
+        }
+
+        boolean isOnlyInstanceInService(String id) {
+            return members.stream()
+                    .filter(Registration::isHealthy)
+                    .map(Registration::id)
+                    .collect(Collectors.toSet())
+                    .equals(Set.of(id));
+        }
+
         boolean isRegisteredOrLeftOut(String id) {
             return ports(id).anyMatch(port -> port.state() != State.DRAINING || leftOut.contains(port.member()));
         }
@@ -149,6 +165,28 @@ class RollTargetGroup extends Tool {
                 Shutdown.byCode()::sleepUnlessStopped,
                 new OutageLog(Log.of(balancer())),
                 () -> Listing.of(rc, balancer()));
+    }
+
+    /** Reads the group until the next instance is not the only one in service. whileOut would treat that as a group of one. */
+    private Listing awaitAnotherInService(
+            Rollcall rc, Set<String> pending, LongSupplier nanoTime, Predicate<Duration> pause) {
+        long start = nanoTime.getAsLong();
+        for (int polls = 0; ; polls++) {
+            Listing now = read(rc, failure -> true);
+            Optional<String> last = now.next(pending).filter(now::isOnlyInstanceInService);
+            if (last.isEmpty()) {
+                return now;
+            }
+            if (polls == 0) {
+                Log.of(balancer()).info("waiting until another instance is in service", "next", last.get());
+            }
+            if (Duration.ofNanos(nanoTime.getAsLong() - start).compareTo(timeout) >= 0 || !pause.test(POLL_INTERVAL)) {
+                throw new RollcallException(
+                        ExitCode.TEMPORARY,
+                        last.get() + " is the only instance of " + group + " in service, so it was not drained;"
+                                + " restore another member before the next run, because a roll drains a group of one");
+            }
+        }
     }
 
     private void checkAllInService(Listing start) {

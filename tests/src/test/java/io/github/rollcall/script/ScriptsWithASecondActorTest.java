@@ -55,9 +55,9 @@ class ScriptsWithASecondActorTest {
         /** Searches for each instance, and takes it out of both load balancers. */
         BY_INSTANCE;
 
-        void run(ScriptRegistrations rc, Consumer<String> patch) {
+        void run(SimulatedScripts world, ScriptRegistrations rc, Consumer<String> patch) {
             switch (this) {
-                case SHIPPED -> shipped.run(rc, "api", TIMEOUT, patch);
+                case SHIPPED -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, patch);
                 case WHILE_OUT ->
                     rc.members("tg/api")
                             .forEach(member -> rc.whileOut(List.of(member), TIMEOUT, () -> patch.accept(member.id())));
@@ -128,14 +128,14 @@ class ScriptsWithASecondActorTest {
         try (SimulatedScripts world = new SimulatedScripts(folder.resolve("step" + step), step)) {
             Fleet fleet = new Fleet(world, roll, change, step, stepsUntilUndo);
 
-            Result first = world.run(rc -> roll.run(rc, fleet::patch));
+            Result first = world.run(rc -> roll.run(world, rc, fleet::patch));
 
             String scene = "step " + step + ", first run: " + first;
             fleet.assertOutcome(first, scene);
             if (first.exit() != 0 && !fleet.isDeleted) {
                 fleet.awaitSecondRun();
 
-                Result second = world.run(rc -> roll.run(rc, fleet::patch));
+                Result second = world.run(rc -> roll.run(world, rc, fleet::patch));
 
                 String both = scene + ", second run: " + second;
                 assertThat(second.exit()).as(both).isZero();

@@ -6,6 +6,7 @@ import io.github.rollcall.script.internal.Clients;
 import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.internal.Timeline;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.junit.platform.commons.support.ReflectionSupport;
 import picocli.CommandLine;
 
@@ -30,18 +33,22 @@ final class ShippedRoll implements AutoCloseable {
         script = loader.loadClass("RollTargetGroup");
     }
 
-    void run(ScriptRegistrations registrations, String group, Duration timeout, Consumer<String> deploy) {
+    void run(
+            Timeline time, ScriptRegistrations registrations, String group, Duration timeout, Consumer<String> deploy) {
         Object tool = ReflectionSupport.newInstance(script);
         new CommandLine(tool)
                 .registerConverter(Duration.class, Durations::parse)
                 .parseArgs("--timeout=" + timeout.toSeconds() + "s", group, "true");
         ScriptOptions options = ScriptOptions.parse(Map.of());
         ReflectionSupport.invokeMethod(
-                ReflectionSupport.findMethod(script, "roll", Rollcall.class, Consumer.class)
+                ReflectionSupport.findMethod(
+                                script, "roll", Rollcall.class, Consumer.class, LongSupplier.class, Predicate.class)
                         .orElseThrow(),
                 tool,
                 new Rollcall(options, new Clients(options, registrations)),
-                deploy);
+                deploy,
+                (LongSupplier) time::nanoTime,
+                SimulatedClock.of(time).pause());
     }
 
     @Override

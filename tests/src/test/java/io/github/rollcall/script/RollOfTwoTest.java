@@ -1,0 +1,126 @@
+package io.github.rollcall.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.script.SimulatedScripts.Result;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs {@code roll-target-group.java} on a group whose first instance leaves service after its turn. The clock is simulated. */
+class RollOfTwoTest {
+    private static final Member FIRST = new Member("i-1", 8080);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private static ShippedRoll shipped;
+
+    enum Loss {
+        DEREGISTERED,
+        /** AWS reports a stopped instance with this state. */
+        UNUSED,
+        UNHEALTHY
+    }
+
+    private final List<String> deployed = new ArrayList<>();
+    private final List<Runnable> actors = new ArrayList<>();
+    private SimulatedScripts world;
+    private Balancer api;
+
+    @BeforeAll
+    static void compile(@TempDir Path classes) throws IOException, ClassNotFoundException {
+        shipped = new ShippedRoll(classes);
+    }
+
+    @AfterAll
+    static void unload() throws IOException {
+        shipped.close();
+    }
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        world = new SimulatedScripts(folder);
+        api = world.aws.withoutLimits().targetGroup("api").with("i-1", "i-2");
+        api.deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ofSeconds(5));
+        world.aws.afterEachCall(call -> actors.forEach(Runnable::run));
+    }
+
+    @AfterEach
+    void stop() {
+        world.close();
+    }
+
+    private void once(BooleanSupplier isDue, Runnable change) {
+        AtomicBoolean isDone = new AtomicBoolean();
+        actors.add(() -> {
+            if (isDue.getAsBoolean() && !isDone.getAndSet(true)) {
+                change.run();
+            }
+        });
+    }
+
+    private void loseTheFirstAfterItsTurn(Loss loss) {
+        once(() -> !deployed.isEmpty() && api.state(FIRST) == Balancer.State.HEALTHY, () -> {
+            switch (loss) {
+                case DEREGISTERED -> api.deregister(FIRST);
+                case UNUSED -> api.inDisabledZone("i-1");
+                case UNHEALTHY -> api.failHealthChecks("i-1");
+            }
+        });
+    }
+
+    private Result roll() {
+        return world.run(rc -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, deployed::add));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theLastInstanceInServiceIsNotDrained(Loss loss) {
+        loseTheFirstAfterItsTurn(loss);
+
+        Result run = roll();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(run.err()).contains("i-2 is the only instance", "restore another member before the next run");
+        assertThat(world.aws.calls("DeregisterTargets")).hasSize(1);
+        assertThat(world.aws.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusMinutes(1));
+    }
+
+    @Test
+    void theRollContinuesWhenAReplacementIsInService() {
+        loseTheFirstAfterItsTurn(Loss.DEREGISTERED);
+        once(() -> world.aws.elapsed().toSeconds() > 60, () -> api.register(new Member("i-3", 8080)));
+        List<Balancer.State> atTheDrain = new ArrayList<>();
+        once(() -> !api.state("i-2").isRegistered(), () -> atTheDrain.add(api.state("i-3")));
+
+        Result run = roll();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(deployed).containsExactly("i-1", "i-2");
+        assertThat(atTheDrain).containsExactly(Balancer.State.HEALTHY);
+    }
+
+    @Test
+    void aGroupOfOneInstanceWithTwoPortsIsRolled() {
+        api.deregister(FIRST).register(new Member("i-2", 9090));
+        world.simulation.sleep(TIMEOUT);
+
+        Result run = roll();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(deployed).containsExactly("i-2");
+    }
+}
