@@ -143,6 +143,8 @@ public final class Rollcall implements AutoCloseable {
      * warning if no healthy member remains.
      *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
+     * @throws RollcallException with 75 if no healthy member would remain because an interrupted run of the same {@code .jsh} script
+     *     has left a member out, after it had put another one back
      */
     public void takeOut(List<Registration> members, Duration timeout) {
         clients.registrations().takeOut(members, timeout);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,10 +28,43 @@ class EarlierScriptsTest {
     private Path folder;
 
     private ToolRunner shell(boolean isRelease, StrictAws aws, String script) throws IOException {
-        return (isRelease ? Release.V0_4_0.tool("Shell") : ToolRunner.withoutJbang("Shell"))
-                .aws(aws.url())
+        return shell(isRelease ? Release.V0_4_0.tool("Shell") : ToolRunner.withoutJbang("Shell"), aws, script);
+    }
+
+    private ToolRunner shell(ToolRunner shell, StrictAws aws, String script) throws IOException {
+        return shell.aws(aws.url())
                 .env("XDG_STATE_HOME", folder.toString())
                 .args(Files.writeString(folder.resolve("script.jsh"), script).toString(), folder.toString());
+    }
+
+    @Test
+    void anEarlierReleaseReadsTheRecordsOfAnInterruptedLoop() throws IOException {
+        String loop =
+                """
+                for (var id : List.of("%s", "%s")) {
+                    var registrations = rc.registrations(id);
+                    rc.takeOut(registrations, Duration.ofMinutes(1));
+                    rc.run("test", id, "=", "%1$s");
+                    rc.putBack(registrations, Duration.ofMinutes(1));
+                }
+                """
+                        .formatted(MEMBERS.get(0), MEMBERS.get(1));
+        String repair = "rc.putBack(\"" + MEMBERS.get(1) + "\")";
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer api = api(aws);
+            ToolRunner.Run failed = shell(false, aws, loop).run();
+            assertThat(failed.exit()).as("%s", failed).isEqualTo(1);
+            ToolRunner.Run refused = shell(false, aws, loop).run();
+            assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
+            assertThat(refused.err()).contains(repair);
+
+            ToolRunner.Run run =
+                    shell(Release.V0_7_0.tool("Shell"), aws, repair + ";").run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.err()).doesNotContain("warning");
+            assertThat(api.registered()).hasSize(2);
+        }
     }
 
     private static Balancer api(StrictAws aws) {

@@ -124,23 +124,13 @@ class InterruptedScriptsTest {
             }
             world.aws.heal();
             fleet.patched.clear();
-            assertThat(fleet.violations).as(scene).isEmpty();
-            boolean mayEmptyAnotherBalancer = script == Script.PATCH_EVERY_MEMBER_IN_THREE_CALLS
-                    && fault == Fault.LONG_OUTAGE
-                    && fleet.isHalfOut("i-2");
 
             Result second = world.run(rc -> script.code.accept(rc, fleet::patch));
 
             String both = scene + ", second run: " + second;
             assertThat(second.exit()).as(both).isZero();
             fleet.assertFinished(script, both);
-            if (mayEmptyAnotherBalancer && !fleet.violations.isEmpty()) {
-                // The manual states this limit of a loop with takeOut, which warns and does not refuse.
-                assertThat(fleet.violations).as(both).allMatch(one -> one.startsWith("no healthy member"));
-                assertThat(second.err()).as(both).contains("no healthy member remains");
-            } else {
-                assertThat(fleet.violations).as(both).isEmpty();
-            }
+            assertThat(fleet.violations).as(both).isEmpty();
             return true;
         }
     }
@@ -209,12 +199,6 @@ class InterruptedScriptsTest {
             }
             patched.add(id);
             step();
-        }
-
-        /** Returns true if the instance is healthy in the load balancer that the loops list, and not in another. */
-        boolean isHalfOut(String id) {
-            List<Balancer.State> states = states(id);
-            return states.get(1) == Balancer.State.HEALTHY && Set.copyOf(states).size() > 1;
         }
 
         List<String> unregistered() {

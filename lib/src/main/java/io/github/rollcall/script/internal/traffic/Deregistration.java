@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * @param since the time of the last deregistration
  * @param script the {@link ScriptLife#id} of a run that called {@code takeOut} and is not known to have finished, or an empty string
  * @param job the job of {@code onMaster} in whose block it was taken out, or an empty string
+ * @param roll the {@link ScriptLife#id} of an unfinished script that took it out {@linkplain RollDetector in a roll}, or an empty string
  */
 @NullMarked
 record Deregistration(
@@ -31,7 +32,8 @@ record Deregistration(
         boolean isReturning,
         Instant since,
         String script,
-        String job) {
+        String job,
+        String roll) {
     /** Whether the member is expected back. */
     enum Intent {
         /** {@code whileOut} or {@code putBack} has not finished. */
@@ -66,7 +68,7 @@ record Deregistration(
 
     Deregistration with(Intent changed) {
         return new Deregistration(
-                balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script, job);
+                balancer, place, member, owner, changed, wasHealthy, isDrained, isReturning, since, script, job, roll);
     }
 
     Deregistration by(String changedScript, String changedJob) {
@@ -81,26 +83,44 @@ record Deregistration(
                 isReturning,
                 since,
                 changedScript,
-                changedJob);
+                changedJob,
+                roll);
+    }
+
+    Deregistration inRoll(String changed) {
+        return new Deregistration(
+                balancer,
+                place,
+                member,
+                owner,
+                intent,
+                wasHealthy,
+                isDrained,
+                isReturning,
+                since,
+                script,
+                job,
+                changed);
     }
 
     Deregistration healthy() {
         return new Deregistration(
-                balancer, place, member, owner, intent, true, isDrained, isReturning, since, script, job);
+                balancer, place, member, owner, intent, true, isDrained, isReturning, since, script, job, roll);
     }
 
     Deregistration deregisteredAt(Instant time) {
         return new Deregistration(
-                balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script, job);
+                balancer, place, member, owner, intent, wasHealthy, false, isReturning, time, script, job, roll);
     }
 
     Deregistration drained() {
-        return new Deregistration(balancer, place, member, owner, intent, wasHealthy, true, false, since, script, job);
+        return new Deregistration(
+                balancer, place, member, owner, intent, wasHealthy, true, false, since, script, job, roll);
     }
 
     Deregistration returning() {
         return new Deregistration(
-                balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script, job);
+                balancer, place, member, owner, intent, wasHealthy, isDrained, true, since, script, job, roll);
     }
 
     Registration asRegistration() {

@@ -67,6 +67,9 @@ record DeregistrationFiles(Path folder) {
         if (!record.job().isEmpty()) {
             fields.setProperty("job", record.job());
         }
+        if (!record.roll().isEmpty()) {
+            fields.setProperty("roll", record.roll());
+        }
         Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
         // Unlike a channel, this stream also works on an interrupted thread.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
@@ -111,7 +114,8 @@ record DeregistrationFiles(Path folder) {
                     Boolean.parseBoolean(field(fields, "isReturning")),
                     Instant.parse(field(fields, "since")),
                     fields.getProperty("script", ""),
-                    fields.getProperty("job", "")));
+                    fields.getProperty("job", ""),
+                    fields.getProperty("roll", "")));
         } catch (NoSuchFileException deletedMeanwhile) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException | DateTimeException e) {

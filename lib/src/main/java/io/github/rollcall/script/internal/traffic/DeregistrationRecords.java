@@ -16,9 +16,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,8 @@ final class DeregistrationRecords {
     private final Hosts hosts;
     private final InstantSource clock;
     private final ScriptLife life;
+    private final RollDetector rolls;
+    private final AtomicBoolean endsTheRoll = new AtomicBoolean();
     private final Set<String> awaitingTheEnd = ConcurrentHashMap.newKeySet();
     private final Set<String> ofThisRun = ConcurrentHashMap.newKeySet();
     private final Map<String, Deregistration> unsaved = new ConcurrentHashMap<>();
@@ -51,6 +55,7 @@ final class DeregistrationRecords {
         this.hosts = hosts;
         this.clock = clock;
         this.life = life;
+        this.rolls = new RollDetector(life);
     }
 
     private DeregistrationFiles files() {
@@ -59,6 +64,10 @@ final class DeregistrationRecords {
 
     Path folder() {
         return folder.get();
+    }
+
+    Path file(Deregistration record) {
+        return files().file(record.key());
     }
 
     Optional<Deregistration> find(String key) {
@@ -100,7 +109,38 @@ final class DeregistrationRecords {
             settleAtTheEnd(record.key());
         }
         notTakenOut.remove(record.key());
-        write(record.by(record.isTemporary() ? "" : life.id(), Objects.requireNonNullElse(JOB.get(), record.job())));
+        endTheRollWithTheScript();
+        String roll = rolls.rollOf(
+                record, find(record.key()).map(Deregistration::roll).orElse(""));
+        write(record.inRoll(roll)
+                .by(record.isTemporary() ? "" : life.id(), Objects.requireNonNullElse(JOB.get(), record.job())));
+    }
+
+    RollDetector rolls() {
+        return rolls;
+    }
+
+    /** Returns the records that an earlier run of this script has left during a roll. It makes no request. */
+    List<Deregistration> ofInterruptedRoll() {
+        endTheRollWithTheScript();
+        return ofThisRoll()
+                .filter(record -> isFromAnEndedRun(record) && !hasExpired(record))
+                .toList();
+    }
+
+    private Stream<Deregistration> ofThisRoll() {
+        return files().all().stream().filter(record -> record.roll().equals(life.id()));
+    }
+
+    /** The constructor cannot add this listener, because a script that uses no records may have no region. */
+    private void endTheRollWithTheScript() {
+        if (life.isObserved() && !endsTheRoll.getAndSet(true)) {
+            life.onEnd(isFinished -> {
+                if (isFinished) {
+                    ofThisRoll().forEach(record -> write(record.inRoll("")));
+                }
+            });
+        }
     }
 
     /** A {@code takeOut} becomes final when its script finishes. Until then, a claim shows that the script is still running. */
@@ -183,9 +223,11 @@ final class DeregistrationRecords {
     }
 
     private boolean isFromAnEarlierRun(Deregistration record) {
-        return record.script().equals(life.id())
-                && isAbandoned(record)
-                && !MemberLocks.isTaken(folder(), RUNNING + record.key());
+        return record.script().equals(life.id()) && isFromAnEndedRun(record);
+    }
+
+    private boolean isFromAnEndedRun(Deregistration record) {
+        return isAbandoned(record) && !MemberLocks.isTaken(folder(), RUNNING + record.key());
     }
 
     /** Returns the records of members that should have been put back, and that no script is working on. It makes no request. */
@@ -201,6 +243,12 @@ final class DeregistrationRecords {
     boolean isStillOut(Deregistration record, List<MemberHealth> listed) {
         boolean isInService = isInService(record, listed);
         return applies(record, isInService) && !isInService;
+    }
+
+    /** Also returns true for a member that is listed in service, if AWS may not show its deregistration yet. */
+    boolean mayStillBeOut(Deregistration record, List<MemberHealth> listed) {
+        return isStillOut(record, listed)
+                || (isInService(record, listed) && !record.isDrained() && !isOlder(record, SETTLED));
     }
 
     private static boolean isInService(Deregistration record, List<MemberHealth> listed) {
@@ -230,13 +278,17 @@ final class DeregistrationRecords {
     private List<Deregistration> current(Predicate<Deregistration> isWanted, Predicate<Deregistration> isInService) {
         return files().all().stream()
                 .filter(record -> {
-                    boolean hasExpired = !record.isTemporary() && isOlder(record, KEPT_IF_INDEFINITE);
+                    boolean hasExpired = hasExpired(record);
                     if (hasExpired) {
                         forget(record);
                     }
                     return !hasExpired && isWanted.test(record) && applies(record, isInService.test(record));
                 })
                 .toList();
+    }
+
+    private boolean hasExpired(Deregistration record) {
+        return !record.isTemporary() && isOlder(record, KEPT_IF_INDEFINITE);
     }
 
     private boolean applies(Deregistration record, boolean isInService) {

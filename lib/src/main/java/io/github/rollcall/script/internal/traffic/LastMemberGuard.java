@@ -44,6 +44,17 @@ final class LastMemberGuard {
                     listed, leaving(), away.stream().map(Deregistration::member).collect(Collectors.toSet()));
         }
 
+        boolean isEmptied() {
+            return verdict() != Verdict.COVERED && verdict() != Verdict.NOT_SERVING;
+        }
+
+        RollcallException refusal(String override) {
+            return new RollcallException(
+                    ExitCode.TEMPORARY,
+                    place().name() + ": " + names() + " is the last healthy member, so it was not taken out" + others()
+                            + "; " + override);
+        }
+
         String names() {
             return targets.stream().map(one -> one.member().toString()).collect(Collectors.joining(", "));
         }
@@ -74,6 +85,40 @@ final class LastMemberGuard {
         byPlace = List.copyOf(targets.stream()
                 .collect(Collectors.groupingBy(one -> one.place().key(), LinkedHashMap::new, Collectors.toList()))
                 .values());
+    }
+
+    /**
+     * Refuses a {@code takeOut} that would empty a load balancer from which an interrupted roll of this script has left another member
+     * out. It reads a load balancer only if such a record exists.
+     */
+    void checkInterruptedRoll(Retry retry) {
+        List<Deregistration> interrupted = records.ofInterruptedRoll();
+        for (List<ChangedMember> targets : byPlace) {
+            Place place = targets.get(0).place();
+            List<Deregistration> others = interrupted.stream()
+                    .filter(record -> record.place().equals(place.key()))
+                    .filter(record ->
+                            targets.stream().noneMatch(one -> one.member().equals(record.member())))
+                    .toList();
+            boolean isRetirement =
+                    targets.stream().map(ChangedMember::deregistration).allMatch(records.rolls()::hasHadItsTurn);
+            if (!others.isEmpty() && !isRetirement) {
+                List<MemberHealth> listed = retry.get(place.balancer()::health);
+                List<Deregistration> out = others.stream()
+                        .filter(record -> records.mayStillBeOut(record, listed))
+                        .toList();
+                refuseIfEmptied(new View(targets, listed, out));
+            }
+        }
+    }
+
+    private void refuseIfEmptied(View view) {
+        if (!view.away.isEmpty() && view.isEmptied()) {
+            String files = view.away.stream()
+                    .map(record -> records.file(record).toString())
+                    .collect(Collectors.joining(" and "));
+            throw view.refusal("to leave it out and accept an outage, delete " + files);
+        }
     }
 
     /** Only warns, for {@code takeOut}, whose purpose can be to empty a load balancer. Returns the updated members. */
@@ -111,10 +156,7 @@ final class LastMemberGuard {
             }
         });
         refused(views).ifPresent(view -> {
-            throw new RollcallException(
-                    ExitCode.TEMPORARY,
-                    view.place().name() + ": " + view.names() + " is the last healthy member, so it was not taken out"
-                            + view.others() + "; to accept an outage, use takeOut and putBack");
+            throw view.refusal("to accept an outage, use takeOut and putBack");
         });
         return targets(views);
     }
@@ -196,7 +238,7 @@ final class LastMemberGuard {
     }
 
     private static void warnIfLast(View view) {
-        if (view.verdict() != Verdict.COVERED && view.verdict() != Verdict.NOT_SERVING) {
+        if (view.isEmptied()) {
             Log.of(view.place().name())
                     .warn("no healthy member remains while this one is out" + view.others(), "member", view.names());
         }

@@ -98,7 +98,8 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
                 recorded.filter(Deregistration::isReturning).isPresent(),
                 recorded.map(Deregistration::since).orElse(Instant.EPOCH),
                 "",
-                recorded.map(Deregistration::job).orElse(""));
+                recorded.map(Deregistration::job).orElse(""),
+                "");
         return new ChangedMember(place, record, origin(given, key, recorded, search, call));
     }
 

@@ -35,13 +35,16 @@ final class RegistrationChange {
 
     void takeOut(List<ChangedMember> targets) {
         watched(() -> {
-            List<ChangedMember> current = new LastMemberGuard(clock, records, targets).warn();
+            LastMemberGuard guard = new LastMemberGuard(clock, records, targets);
+            guard.checkInterruptedRoll(traffic.retry());
+            List<ChangedMember> current = guard.warn();
             begin(current);
             drain(current);
         });
     }
 
     void putBack(List<ChangedMember> targets) {
+        targets.forEach(one -> records.find(one.deregistration().key()).ifPresent(records.rolls()::notePutBack));
         watched(() -> {
             targets.stream().filter(ChangedMember::isRecorded).forEach(this::remember);
             giveBack(targets, traffic::stateOf);

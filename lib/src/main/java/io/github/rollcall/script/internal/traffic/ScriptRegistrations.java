@@ -84,15 +84,22 @@ public final class ScriptRegistrations {
             }
             // An instance that is back here can still be out of another load balancer.
             Set<String> unfinished = records.unfinishedOwners();
+            Set<String> interrupted = records.ofInterruptedRoll().stream()
+                    .map(record -> record.owner().id())
+                    .collect(Collectors.toSet());
             return new Listing(
                     List.copyOf(leftOut),
                     listed.values().stream()
-                            .sorted(Comparator.comparing(member -> !unfinished.contains(member.id())))
+                            .sorted(first(unfinished).thenComparing(first(interrupted)))
                             .toList());
         } catch (RollcallException e) {
             // The message of AWS does not always say which name it did not find.
             throw AwsErrors.isNotFound(e) ? new RollcallException(e.exit(), name + ": " + e.getMessage(), e) : e;
         }
+    }
+
+    private static Comparator<Registration> first(Set<String> ids) {
+        return Comparator.comparing(member -> !ids.contains(member.id()));
     }
 
     /** If the end of a run cannot be observed, its {@code takeOut} may have been final. Such members only cause a warning. */
