@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -62,8 +63,31 @@ record DataDirectory(
             return ofLog(log.get(0), dataDir);
         } catch (NotDirectoryException e) {
             throw new RollcallException(ExitCode.CONFIG, e.getFile() + " is not a directory", e);
-        } catch (IOException | UncheckedIOException e) {
-            throw new RollcallException(ExitCode.CONFIG, "cannot read the data directory: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw unreadable(e);
+        } catch (UncheckedIOException e) {
+            throw unreadable(e.getCause());
+        }
+    }
+
+    private static RollcallException unreadable(IOException cause) {
+        RollcallException failure = RollcallException.of(ExitCode.CONFIG, "cannot read the data directory", cause);
+        return cause instanceof AccessDeniedException
+                ? RollcallException.withRemedy(
+                        ExitCode.CONFIG,
+                        failure.getMessage() + " for the user " + user(),
+                        "run the tool as etcd's user or as root; for the image, use docker run --user",
+                        cause)
+                : failure;
+    }
+
+    /** Includes the ID, because the name of a user in a container means nothing on the host. */
+    private static String user() {
+        String name = System.getProperty("user.name");
+        try {
+            return name + " (UID " + Files.getAttribute(Path.of("/proc/self"), "unix:uid") + ")";
+        } catch (IOException withoutProc) {
+            return name;
         }
     }
 

@@ -48,7 +48,8 @@ record ToolSource(String jbang, String suffix, Path checkout) {
             throw new RollcallException(
                     ExitCode.USAGE,
                     "--from is '" + checkout
-                            + "': expected a checkout with a jbang-catalog.json, a catalog or a git URL",
+                            + "': expected a checkout with a jbang-catalog.json, a catalog or a git URL (" + CATALOG
+                            + ": " + RollcallException.reason(e) + ")",
                     e);
         } catch (JsonParseException | IllegalStateException e) {
             throw new RollcallException(

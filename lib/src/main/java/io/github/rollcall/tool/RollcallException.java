@@ -2,8 +2,11 @@ package io.github.rollcall.tool;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 
 /** Something that could not be done, in one sentence for the person who has to mend it, without secrets. */
 public final class RollcallException extends RuntimeException {
@@ -65,6 +68,15 @@ public final class RollcallException extends RuntimeException {
         }
         if (e instanceof FileSystemException named && named.getReason() != null) {
             return named.getReason();
+        }
+        if (e instanceof FileAlreadyExistsException) {
+            return "file exists";
+        }
+        if (e instanceof NotDirectoryException) {
+            return "not a directory";
+        }
+        if (e instanceof DirectoryNotEmptyException) {
+            return "directory not empty";
         }
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }

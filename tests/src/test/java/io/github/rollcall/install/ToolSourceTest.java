@@ -36,6 +36,11 @@ class ToolSourceTest {
     }
 
     @Test
+    void aCatalogThatCannotBeReadNamesTheCause() {
+        assertFails(64, "jbang-catalog.json: no such file or directory", ToolSource.of(folder.toString())::catalog);
+    }
+
+    @Test
     void whatIsMalformedIs65() throws IOException {
         Programs.write(folder.resolve("jbang"), "#!/bin/sh\necho Update available\n");
         ToolSource checkout = ToolSource.of(folder.toString());

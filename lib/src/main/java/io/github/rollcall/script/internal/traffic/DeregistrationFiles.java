@@ -119,7 +119,8 @@ record DeregistrationFiles(Path folder) {
         } catch (NoSuchFileException deletedMeanwhile) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException | DateTimeException e) {
-            LOG.warn(file + " is ignored, so a member may be out of service unnoticed: " + e.getMessage());
+            String reason = e instanceof IOException failure ? RollcallException.reason(failure) : e.getMessage();
+            LOG.warn(file + " is ignored, so a member may be out of service unnoticed: " + reason);
             return Optional.empty();
         }
     }
