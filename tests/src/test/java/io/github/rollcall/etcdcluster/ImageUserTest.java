@@ -1,0 +1,55 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Checks what {@code docs/migrating.md} tells the users of the original images. The tool runs without a container here. */
+class ImageUserTest {
+    @Test
+    void anUnreadableDataDirectoryNamesThePermissionTheUserAndTheRemedy() throws IOException {
+        try (EtcdLab lab = EtcdLab.of(1)) {
+            EtcdLab.Node node = lab.nodes().get(0);
+            Files.createDirectories(node.dataDir.resolve("member/wal"));
+            Files.setPosixFilePermissions(node.dataDir, Set.of());
+            Object user = Files.getAttribute(node.dataDir, "unix:uid");
+            ToolRunner tool = user.equals(0)
+                    ? node.process().under("setpriv", "--bounding-set=-dac_override,-dac_read_search")
+                    : node.process();
+
+            ToolRunner.Run run = tool.run();
+
+            Files.setPosixFilePermissions(node.dataDir, PosixFilePermissions.fromString("rwx------"));
+            assertThat(run.exit()).as("%s", run).isEqualTo(78);
+            assertThat(run.err())
+                    .contains("cannot read the data directory: " + node.dataDir + "/member/wal: permission denied")
+                    .contains("UID " + user, "as etcd's user", "docker run --user");
+        }
+    }
+
+    @Test
+    void theArgumentsOfTheManualWriteTheFileWithTheListenUrls() throws IOException {
+        String command = Files.readString(ToolRunner.root().resolve("docs/migrating.md"))
+                .replaceFirst("(?s).*```sh\n(docker run .*?)\n```.*", "$1");
+        assertThat(command).contains("--user 0", "--network host", "-v /var/lib/etcd:/var/lib/etcd");
+        try (EtcdLab lab = EtcdLab.of(1)) {
+            EtcdLab.Node node = lab.nodes().get(0);
+            String arguments = command.replaceFirst("(?s).*:VERSION ", "")
+                    .replace("/etc/sysconfig/etcd-peers", node.parameters.toString());
+
+            InProcess.Run run = node.tool(arguments.split(" ")).run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(node.printed())
+                    .containsEntry("ETCD_INITIAL_ADVERTISE_PEER_URLS", node.peerUrl())
+                    .containsKeys("ETCD_LISTEN_CLIENT_URLS", "ETCD_LISTEN_PEER_URLS");
+        }
+    }
+}
