@@ -63,6 +63,9 @@ public final class CronCheck {
             Fact<AwsClients> aws = AwsChecks.accountFor(list, clients, self);
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
+            if (!cron.output && !job.command().words().isEmpty()) {
+                list.report("output", discardedOutput());
+            }
             if (cron.usesStore()) {
                 storage.choice().addChecks(list, etcd, aws, job.plan(slot));
             }
@@ -77,6 +80,13 @@ public final class CronCheck {
             }
             ping.ifPresent(finding -> list.report("ping", finding));
         });
+    }
+
+    /** This is not a warning, because it is the default, and the check cannot see the rest of the crontab line. */
+    private Finding discardedOutput() {
+        return Finding.ok("without -o, the command's output is discarded"
+                + (cron.keepOutput ? ", except for the end that --keep-output records" : "")
+                + "; put a pipe or a redirection inside sh -c 'COMMAND'");
     }
 
     private void addSlot(Checklist list, SlotLength length, Expectation expectation) {

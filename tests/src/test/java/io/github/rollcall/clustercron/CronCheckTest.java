@@ -103,6 +103,21 @@ class CronCheckTest {
     }
 
     @Test
+    void theOutputIsReportedOnlyIfItIsDiscarded() {
+        CheckReport.Row row =
+                CheckReport.of(check(group.master(), "asg self true").run()).row("output");
+
+        assertThat(row.result()).isEqualTo("ok");
+        assertThat(row.detail()).contains("output is discarded", "sh -c");
+        for (String options : List.of("-o asg self true", "asg self")) {
+            assertThat(CheckReport.of(check(group.master(), options).run()).with("ok"))
+                    .extracting(CheckReport.Row::check)
+                    .contains("membership")
+                    .doesNotContain("output");
+        }
+    }
+
+    @Test
     void aStoreThatIgnoresConditionsFails() {
         s3.on("PUT .*", Collections.nCopies(10, S3Proxy.Fault.IGNORE_CONDITION).toArray(S3Proxy.Fault[]::new));
 
