@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code [cache]} section of {@code /etc/clustercron.ini} and {@code ~/.clustercron.ini}. The user's file overrides the
- * system's file setting by setting. The section header is optional.
+ * system's file setting by setting. The section header is optional. Names are case-insensitive, and a value may be quoted or
+ * followed by a comment. Any other line than a section, a setting or a comment is logged and ignored. A file may have up to 1 MiB.
+ *
+ * <p>clustercron logs an error and continues without an ini file or a cache that cannot be read, or that {@link FileTrust} rejects. It
+ * does the same if the cache is a symbolic link or larger than 4 MiB. A damaged cache is replaced, unless {@code filename} names a file
+ * that does not start with a brace.
  *
  * @param isNamed true if {@code filename} names the file; such a file is not overwritten unless it looks like a cache
  * @param expiry how long a response is used

@@ -19,6 +19,11 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One run of a job that uses a store. It checks the pause, takes the lock and the slot, runs the command and records the result.
  * Not thread-safe.
+ *
+ * <p>If taking the lock and the slot takes more than 3 seconds, the node checks the pause again.
+ *
+ * <p>A standby stops watching a claim if the store shows that the command has run. etcd shows that in the claim, and S3 in the
+ * history. If another run holds the lock of {@code --no-overlap}, the node tries once more after 2 seconds.
  */
 @NullMarked
 public final class CoordinatedRun {

@@ -14,6 +14,11 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The period in which a job runs at most once.
  *
+ * <p>Slots of one hour or less keep their length when daylight saving time changes, so a frequent job also runs in the hour that
+ * occurs twice. A longer slot is identified by its local date and time. Nodes therefore agree on it even if their Java versions
+ * have different rules for the zone, unless the job starts within that difference of the slot's boundary. 1 February and 1 March
+ * can fall into one slot of 30 days, so the master logs an error for a slot of 29 to 31 days.
+ *
  * @param span the job, and the start and length of the period by this node's time zone rules
  * @param localName the local date and time of the start, with the zone. Nodes agree on it even if their rules for the zone differ.
  *     It is empty for a slot that does not follow the wall clock of a zone.

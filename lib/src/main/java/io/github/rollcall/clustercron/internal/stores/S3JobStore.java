@@ -22,7 +22,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** The jobs below a prefix in S3. Conditional writes decide between nodes. */
+/**
+ * The jobs below a prefix in S3. Conditional writes decide between nodes.
+ *
+ * <p>S3 reports a free slot as "access denied" to a role without {@code s3:ListBucket}. Objects get the bucket's default
+ * encryption. After a denied upload, clustercron reads that default and requests it explicitly, which costs two more requests per
+ * run.
+ *
+ * <p>{@code forget} deletes nothing if another program's object has the key of the job's status or pause.
+ */
 @NullMarked
 public final class S3JobStore implements JobStore {
     private final StoreObjects objects;
