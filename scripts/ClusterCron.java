@@ -50,7 +50,8 @@ import software.amazon.awssdk.services.s3.S3Client;
         description = {
             "%nStart it from the same crontab on every node. The master, which is the first healthy node in alphabetical"
                     + " order, runs COMMAND and exits with its code. All other nodes exit with 1.",
-            "%nThe commands of the second form inspect and control the jobs in the store. See 'clustercron jobs --help'.%n"
+            "Warning: put |, > and ; inside sh -c '...'. Otherwise the rest of the line runs on every node, and gets no output.",
+            "The second form inspects and controls jobs. See 'clustercron jobs --help'.%n"
         },
         defaultValueProvider = CronOptions.Defaults.class,
         exitCodeList = {
@@ -65,6 +66,7 @@ import software.amazon.awssdk.services.s3.S3Client;
         },
         footer = {
             "  clustercron --job backup --slot 1d --store s3://jobs/cron asg self ./backup",
+            "  clustercron elb web sh -c './dump > /backup/db && gzip -f /backup/db'",
             "  clustercron --check elb web ./backup",
             "  clustercron jobs --store s3://jobs/cron"
         })

@@ -139,7 +139,7 @@ class CrontabsTest {
                                 .replaceFirst("^https://[^/]+", pingUrl)
                                 .replaceFirst("^web$", web)
                                 .replaceFirst("^api$", api)
-                                .replaceFirst("^(/usr/local/bin/.*|logger|docker)$", "true"))
+                                .replaceFirst("^(/usr/local/bin/.*|logger|docker|sh|bash)$", "true"))
                         .toList();
                 InProcess tool =
                         words.get(1).equals("jobs") ? InProcess.script("ClusterCron") : Workers.on(id, moto.url());

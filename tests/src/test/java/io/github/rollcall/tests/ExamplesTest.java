@@ -172,10 +172,13 @@ class ExamplesTest extends ElbPresenceScene {
                 .map(line -> line.replaceFirst("(\\S+ +){5}root +", ""))
                 .toList();
 
-        assertThat(jobs).hasSize(6).allMatch(job -> job.startsWith("clustercron "));
+        assertThat(jobs).hasSize(7).allMatch(job -> job.startsWith("clustercron "));
         try (EtcdServer etcd = EtcdServer.start()) {
             for (String job : jobs) {
-                Run run = ToolRunner.command("sh", "-c", job.replaceAll("/usr/local/bin/\\S+", "true"))
+                Run run = ToolRunner.command(
+                                "sh",
+                                "-c",
+                                job.replaceAll("/usr/local/bin/\\S+", "true").replace("/backup/", cache + "/"))
                         .env("HOME", null)
                         .env("XDG_CACHE_HOME", cache.toString())
                         .env("LANG", null)
