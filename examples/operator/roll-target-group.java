@@ -39,6 +39,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Deploys to a target group, one instance at a time.
+ *
+ * <p>The roll reads the target group before each instance, and retries a failed read until {@code --timeout}. If AWS is
+ * unreachable at the start, the roll fails immediately.
+ *
+ * <p>To detect a termination, the roll needs {@code ec2:DescribeInstances} and a target group of type {@code instance}. Otherwise
+ * it fails only after {@code --timeout}, as it does for an instance that stays stopped. A registration is retried for at least 90
+ * seconds, even with a shorter timeout.
+ *
+ * <p>AWS shows changes some seconds late. The roll can therefore miss that an instance has just returned or stopped.
+ *
+ * <p>The check of the command does not cover a script's interpreter, or a program that the command starts.
+ */
 @NullMarked
 @Command(
         name = "roll-target-group",

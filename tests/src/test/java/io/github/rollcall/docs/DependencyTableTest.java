@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Uses each part of the library with exactly the dependencies that its row in {@code docs/library.md} names. */
+/** Uses each part of the library with exactly the dependencies that its row in {@code docs/library-reference.md} names. */
 @Order(3)
 class DependencyTableTest {
     private static final String ANY_AWS_CALL = "Any AWS call";
@@ -37,7 +37,7 @@ class DependencyTableTest {
     private Path folder;
 
     private static Map<String, List<String>> rows() throws IOException {
-        String page = Files.readString(ToolRunner.root().resolve("docs/library.md"));
+        String page = Files.readString(ToolRunner.root().resolve("docs/library-reference.md"));
         Map<String, List<String>> rows = new LinkedHashMap<>();
         page.substring(page.indexOf("| Part | Dependencies |"))
                 .lines()

@@ -53,7 +53,7 @@ class VersionTest {
         files.add(ROOT.resolve("lib/all/pom.xml"));
         for (String folder : List.of("scripts", "examples", "docs", "tests/bench.d")) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
-                all.filter(file -> file.toString().matches(".*\\.(java|jsh|md)"))
+                all.filter(file -> file.toString().matches(".*\\.(java|jsh|md|xml)"))
                         .sorted()
                         .forEach(files::add);
             }

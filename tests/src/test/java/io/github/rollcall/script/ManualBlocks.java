@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the scripts that the manual prints. */
 final class ManualBlocks {
@@ -20,11 +21,17 @@ final class ManualBlocks {
                 .toList();
     }
 
-    /** Saves the block of the library's page that contains a text, and returns the file. */
+    /** Returns the Java blocks of the library's two pages. */
+    static List<String> ofTheLibrary() throws IOException {
+        return Stream.concat(blocks("docs/library.md").stream(), blocks("docs/library-reference.md").stream())
+                .toList();
+    }
+
+    /** Saves the block of the library's pages that contains a text, and returns the file. */
     static Path save(String text, Path file) throws IOException {
         return Files.writeString(
                 file,
-                blocks("docs/library.md").stream()
+                ofTheLibrary().stream()
                         .filter(block -> block.contains(text))
                         .findFirst()
                         .orElseThrow());

@@ -87,11 +87,11 @@ class ManualScriptsTest {
 
     @Test
     void everyShortScriptOfTheManualIsRunHere() throws IOException {
-        assertThat(ManualBlocks.blocks("docs/library.md"))
+        assertThat(ManualBlocks.ofTheLibrary())
                 .map(block -> block.lines().findFirst().orElseThrow())
                 .filteredOn(line -> line.startsWith("// "))
                 .map(line -> line.substring(3))
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "unhealthy.jsh",
                         "patch.jsh",
                         "on-notice.jsh",

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
-/** {@code docs/library.md}: its script is the one that is run here. */
+/** Runs the programs in {@code examples/library}, and checks the classes that the library's pages name. */
 class LibraryPageTest {
-    private static final Path PAGE = ToolRunner.root().resolve("docs/library.md");
+    private static final Path EXAMPLES = ToolRunner.root().resolve("examples/library");
 
     private final Moto moto = Moto.shared();
 
@@ -35,7 +35,7 @@ class LibraryPageTest {
 
     @Test
     void theScriptOfThePageIsComplete() throws IOException {
-        Path script = Files.writeString(folder.resolve("elb-wait.java"), block("java", "class ElbWait"));
+        Path script = EXAMPLES.resolve("elb-wait.java");
         InProcess elbWait = InProcess.script(script).aws(moto.url());
         String web = moto.classic();
         String id = moto.instance().instanceId();
@@ -57,7 +57,7 @@ class LibraryPageTest {
 
     @Test
     void theDaemonOfThePageRunsWithItsOwnDependencies() throws Exception {
-        Path script = Files.writeString(folder.resolve("tg-watch.java"), block("java", "class TgWatch"));
+        Path script = EXAMPLES.resolve("tg-watch.java");
         AwsProxy aws = AwsProxy.before(moto);
         aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
         String group = moto.targetGroup(TargetTypeEnum.INSTANCE);
@@ -82,13 +82,9 @@ class LibraryPageTest {
 
     @Test
     void theMavenSnippetOfThePageCompilesTheDaemon() throws IOException {
-        Files.writeString(
-                folder.resolve("pom.xml"),
-                "<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>tg-watch</artifactId>"
-                        + "<version>1</version><properties><maven.compiler.release>17</maven.compiler.release></properties>"
-                        + block("xml", "<dependencyManagement>") + "</project>");
+        Files.copy(EXAMPLES.resolve("pom.xml"), folder.resolve("pom.xml"));
         Path sources = Files.createDirectories(folder.resolve("src/main/java"));
-        Files.writeString(sources.resolve("TgWatch.java"), block("java", "class TgWatch"));
+        Files.writeString(sources.resolve("TgWatch.java"), Files.readString(EXAMPLES.resolve("tg-watch.java")));
         ToolRunner.built();
 
         Run maven = ToolRunner.command("mvn", "-B", "-q", "-Dmaven.repo.local=" + Servers.repository())
@@ -99,22 +95,12 @@ class LibraryPageTest {
         assertThat(folder.resolve("target/classes/TgWatch.class")).exists();
         // Compiling does not show whether the dependencies that are needed only at run time are listed.
         assertThat(Pattern.compile("//DEPS [^:]+:([^:\\s]+)")
-                        .matcher(block("java", "class TgWatch"))
+                        .matcher(Files.readString(EXAMPLES.resolve("tg-watch.java")))
                         .results())
                 .hasSize(8)
                 .allSatisfy(dependency -> assertThat(folder.resolve("pom.xml"))
                         .content()
                         .contains("<artifactId>" + dependency.group(1) + "<"));
-    }
-
-    private static String block(String language, String part) throws IOException {
-        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(PAGE))
-                .results()
-                .map(found -> found.group(1))
-                .filter(text -> text.contains(part))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static String get(String address, String path) throws IOException {
@@ -129,7 +115,9 @@ class LibraryPageTest {
         try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
             sources = files.map(file -> file.getFileName().toString()).toList();
         }
-        List<String> nouns = Files.readAllLines(PAGE).stream()
+        String pages = Files.readString(ToolRunner.root().resolve("docs/library.md"))
+                + Files.readString(ToolRunner.root().resolve("docs/library-reference.md"));
+        List<String> nouns = pages.lines()
                 .filter(line -> line.matches("\\| `[A-Z].*"))
                 .map(line -> line.split("\\|")[1])
                 .flatMap(cell -> Pattern.compile("`(\\w+)`").matcher(cell).results())

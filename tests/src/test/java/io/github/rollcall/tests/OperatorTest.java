@@ -251,8 +251,9 @@ class OperatorTest {
 
     @Test
     void everyScriptCanAssumeTheRoleOfAProfile() throws IOException {
-        List<Path> scripts = new ArrayList<>(List.of(ToolRunner.root().resolve("docs/library.md")));
-        for (Path folder : List.of(SCRIPTS, ToolRunner.root().resolve("scripts"))) {
+        List<Path> scripts = new ArrayList<>();
+        for (Path folder : List.of(
+                SCRIPTS, SCRIPTS.resolveSibling("library"), ToolRunner.root().resolve("scripts"))) {
             try (Stream<Path> files = Files.list(folder)) {
                 files.forEach(scripts::add);
             }
