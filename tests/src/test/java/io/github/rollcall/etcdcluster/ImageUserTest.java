@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks what {@code docs/migrating.md} tells the users of the original images. The tool runs without a container here. */
 class ImageUserTest {
     @Test
-    void anUnreadableDataDirectoryNamesThePermissionTheUserAndTheRemedy() throws IOException {
+    void anUnreadableDataDirectoryNamesTheCauseUserAndRemedy() throws IOException {
         try (EtcdLab lab = EtcdLab.of(1)) {
             EtcdLab.Node node = lab.nodes().get(0);
             Files.createDirectories(node.dataDir.resolve("member/wal"));
