@@ -143,7 +143,8 @@ class WebFaultsTest extends WebScene {
         publish("elb-presence");
         guest.write(
                         "/etc/default/server-with-presence",
-                        "ELB_NAME=" + balancer + "\nSERVER=/usr/bin/python3 -m http.server --directory /srv 80\n")
+                        "ROLLCALL_DRAIN_TIMEOUT=30s\nROLLCALL_OPTIONS=--soft-drain --http 127.0.0.1:9101 --elb "
+                                + balancer + "\nSERVER=/usr/bin/python3 -m http.server --directory /srv 80\n")
                 .write(
                         "/etc/systemd/system/server-with-presence.service.d/state.conf",
                         "[Service]\nStateDirectory=shop\n")
