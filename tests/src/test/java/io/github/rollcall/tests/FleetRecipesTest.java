@@ -25,6 +25,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 class FleetRecipesTest {
     private static final Path EXAMPLES = ToolRunner.root().resolve("examples");
     private static final Path STACK = EXAMPLES.resolve("cloudformation/etcd-in-group.yaml");
+    /** Matches a lifecycle hook's name, transition and default result in either language. */
+    private static final String HOOK_VALUES =
+            "(?:LifecycleHookName: |_hook \\{\\s+name += \"|:EC2_INSTANCE_|Result: |_result += \")(\\w+)";
     /** Makes a stack in moto, whose group's name it prints. */
     private static final String CREATE =
             """
@@ -134,10 +137,8 @@ class FleetRecipesTest {
     /** This test reads the stack's text, because moto does not create a stack's hooks. */
     @Test
     void bothRecipesAbandonAFailedJoinAndContinueAfterAFailedLeave() throws Exception {
-        String hookValues =
-                "(?:LifecycleHookName: |_hook \\{\\s+name += \"|:EC2_INSTANCE_|Result: |_result += \")(\\w+)";
         for (Path recipe : List.of(STACK, EXAMPLES.resolve("terraform/main.tf"))) {
-            assertThat(all(hookValues, withoutComments(recipe)))
+            assertThat(all(HOOK_VALUES, withoutComments(recipe)))
                     .as("%s", recipe)
                     .containsExactly("join", "LAUNCHING", "ABANDON", "leave", "TERMINATING", "CONTINUE");
         }
@@ -165,6 +166,24 @@ class FleetRecipesTest {
 
         assertGrantsTheExamples(String.join("\n", all("(?s)\n +Policies:\n(.*?)\n  \\w", stack)));
         assertThat(stack).contains("- !Ref Role\n", "Arn: !GetAtt Profile.Arn\n");
+    }
+
+    /** {@code WebGroupRecipeTest} compares the policy's actions with the tool's requests. */
+    @Test
+    void webGroupWritesOnlyToItsOwnResourcesAndAbandonsAFailedLaunch() throws Exception {
+        String terraform = withoutComments(EXAMPLES.resolve("terraform/web/main.tf"));
+        IamPolicy policy = IamPolicy.parse(Files.readString(EXAMPLES.resolve("terraform/web/policy.json")));
+
+        assertThat(policy.actions())
+                .filteredOn(action -> !action.contains(":Describe"))
+                .isNotEmpty()
+                .allMatch(action -> policy.allows(
+                        action, action.startsWith("autoscaling:") ? "${group_arn}" : "${target_group_arn}", Map.of()))
+                .noneMatch(action -> policy.allows(action, "another", Map.of()));
+        assertThat(terraform)
+                .contains("= aws_iam_role.web.id", "= aws_iam_role.web.name", "= aws_iam_instance_profile.web.arn");
+        assertThat(all(HOOK_VALUES, terraform))
+                .containsExactly("ready", "LAUNCHING", "ABANDON", "drain", "TERMINATING", "CONTINUE");
     }
 
     private static void assertGrantsTheExamples(String policies) {
