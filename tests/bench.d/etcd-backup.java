@@ -3,6 +3,8 @@
 //JAVA 17+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
+// The bucket is in this heap. Its pages are mapped in advance, so that no measured run pays for that.
+//RUNTIME_OPTIONS -XX:+UseG1GC -Xms4g -XX:MaxRAMPercentage=50 -XX:+AlwaysPreTouch
 //DEPS io.github.rollcall:rollcall-parent:0.8.0@pom
 //DEPS io.github.rollcall:rollcall:0.8.0
 //DEPS software.amazon.awssdk:autoscaling
@@ -19,11 +21,14 @@
 //DEPS org.awaitility:awaitility:4.3.0
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
 
+import com.google.gson.JsonObject;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.PacedBucket;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
@@ -32,56 +37,89 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** ROLLCALL_BENCH_MB lists the database sizes in MB. The default is 100; "100,1000" adds the 1 GB case. */
+/**
+ * ROLLCALL_BENCH_MB lists the database sizes in MB. The default is "100,1000". ROLLCALL_BENCH_BASELINE can name another installed
+ * etcd-aws-cluster, such as that of the last release, which is then measured too.
+ */
 @NullMarked
 class EtcdBackupBench {
-    private static final String OURS = "etcd-aws-cluster, installed";
     private static final String THEIRS = "etcdctl and aws s3 cp";
-    private static final int VALUE_BYTES = 100_000;
+    private static final String STORE = "s3://" + PacedBucket.NAME;
+    private static final Duration ROUND_TRIP = Duration.ofMillis(30);
+    private static final long BYTES_PER_SECOND = 80_000_000;
 
-    /** Both methods check the structure of the database before the upload. */
+    /** Values have a random size below this limit. A database of a few large values would be checked unrealistically fast. */
+    private static final int VALUE_BYTES = 4_000;
+
+    private static final int PUTS_PER_TRANSACTION = 128;
+
+    /** Both methods check the structure of the database before the backup becomes visible. */
     private static final String SAVE =
             """
-            set -eu
-            "$ETCDCTL" --endpoints "$1" snapshot save "$2/snapshot.db"
-            "$ETCDCTL" snapshot status "$2/snapshot.db"
-            aws s3 cp --quiet --sse AES256 "$2/snapshot.db" s3://bench/theirs/snapshot.db
-            rm "$2/snapshot.db"
+            etcdctl "$@" snapshot save "$FOLDER/snapshot.db"
+            etcdctl snapshot status "$FOLDER/snapshot.db"
+            aws s3 cp --quiet --sse AES256 "$FOLDER/snapshot.db" "$STORE/snapshot.db"
+            rm "$FOLDER/snapshot.db"
             """;
 
     private static final String RESTORE =
             """
-            set -eu
-            aws s3 cp --quiet s3://bench/theirs/snapshot.db "$1/snapshot.db"
-            "$ETCDCTL" snapshot restore "$1/snapshot.db" --data-dir "$1/restored"
-            rm "$1/snapshot.db"
+            aws s3 cp --quiet "$STORE/snapshot.db" "$FOLDER/snapshot.db"
+            etcdctl snapshot restore "$FOLDER/snapshot.db" --data-dir "$1"
+            rm "$FOLDER/snapshot.db"
             """;
 
-    private final Moto moto = Moto.shared();
-    private final TlsFront aws = TlsFront.before(moto.url()).warmedUp();
-    private final Path etcdctl = Path.of(Servers.program("etcd-client", "etcdctl"));
-    private final ToolRunner tool = ToolRunner.installed("etcd-aws-cluster");
-    private final Path folder;
+    private record Method(ToolRunner backUp, ToolRunner restore) {}
 
-    EtcdBackupBench(Path folder) {
+    private final Map<String, Method> methods = new LinkedHashMap<>();
+    private final Random random = new Random(1);
+    private final Path folder;
+    private final EtcdServer etcd;
+    private final EtcdLab.Node node;
+    private final TlsFront aws;
+    private final PacedBucket bucket;
+
+    EtcdBackupBench(Path folder, EtcdServer etcd, EtcdLab.Node node, TlsFront aws, PacedBucket bucket) {
         this.folder = folder;
+        this.etcd = etcd;
+        this.node = node;
+        this.aws = aws;
+        this.bucket = bucket;
+        methods.put(THEIRS, new Method(withEtcd(shell(SAVE)), shell(RESTORE).args(node.dataDir.toString())));
+        methods.put("etcd-aws-cluster, installed", using(ToolRunner.installed("etcd-aws-cluster"), "current"));
+        String baseline = System.getenv("ROLLCALL_BENCH_BASELINE");
+        if (baseline != null) {
+            methods.put("etcd-aws-cluster, baseline", using(ToolRunner.command(baseline), "baseline"));
+        }
     }
 
     public static void main(String... args) throws IOException {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
+        int[] sizes = Stream.of(System.getenv()
+                        .getOrDefault("ROLLCALL_BENCH_MB", "100,1000")
+                        .split(",", -1))
+                .mapToInt(size -> Integer.parseInt(size.strip()))
+                .sorted()
+                .toArray();
         Path folder = Files.createTempDirectory("etcd-backup-bench");
-        try {
-            System.err.println("installing etcd-aws-cluster");
-            EtcdBackupBench bench = new EtcdBackupBench(folder);
-            bench.prepare("aws s3 mb s3://bench");
-            for (String size :
-                    System.getenv().getOrDefault("ROLLCALL_BENCH_MB", "100").split(",", -1)) {
-                int megabytes = Integer.parseInt(size.strip());
-                System.out.println("Backup of " + megabytes + " MB\n" + bench.backUp(megabytes, runs));
-                System.out.println("Restore of " + megabytes + " MB\n" + bench.restore(runs));
+        try (EtcdServer etcd = EtcdServer.startWithTls();
+                EtcdLab lab = EtcdLab.of(1);
+                TlsFront aws = TlsFront.before(lab.aws.url()).warmedUp();
+                PacedBucket bucket = new PacedBucket(ROUND_TRIP, BYTES_PER_SECOND)) {
+            aws.roundTrip(ROUND_TRIP);
+            EtcdBackupBench bench =
+                    new EtcdBackupBench(folder, etcd, lab.nodes().get(0), aws, bucket);
+            System.err.println("warming up the stand-ins");
+            bench.compare(sizes[0], 2, table -> {});
+            for (int megabytes : sizes) {
+                bench.compare(megabytes, runs, System.out::println);
             }
         } finally {
             Servers.delete(folder);
@@ -89,79 +127,93 @@ class EtcdBackupBench {
         System.exit(0);
     }
 
-    private Measurements backUp(int megabytes, int runs) {
-        Measurements measured = new Measurements();
-        try (EtcdServer etcd = EtcdServer.start()) {
-            fill(etcd, megabytes);
-            for (int run = 1; run <= runs; run++) {
-                System.err.println("backup " + run + " of " + runs);
-                for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
-                    prepare("aws s3 rm --recursive s3://bench");
-                    aws.roundTrip(roundTrip);
-                    measured.addRun(
-                            OURS,
-                            tool.args("--backup", "--backup-url", "s3://bench/ours")
-                                    .args("--endpoints", etcd.url().toString(), "--backup-temp-dir", folder.toString()),
-                            aws);
-                    measured.addRun(THEIRS, shell(SAVE).args(etcd.url().toString(), folder.toString()), aws);
-                }
-            }
-        }
-        return measured;
+    private void compare(int megabytes, int runs, Consumer<String> tables) {
+        fill(megabytes);
+        tables.accept("Backup of " + megabytes + " MB\n" + backUp(runs));
+        // A restore is refused while a member of the backup responds.
+        etcd.kill();
+        tables.accept("Restore of " + megabytes + " MB\n" + restore(runs));
+        etcd.startAgain();
     }
 
-    /** Restores a group of one. Only etcd-aws-cluster also looks up the group and checks for other members. */
+    private Measurements backUp(int runs) {
+        Measurements results = new Measurements();
+        for (int run = 1; run <= runs; run++) {
+            System.err.println("backup " + run + " of " + runs);
+            bucket.clear();
+            System.gc();
+            methods.forEach((name, method) -> measure(results, name, method.backUp()));
+        }
+        return results;
+    }
+
     private Measurements restore(int runs) {
-        Measurements measured = new Measurements();
-        try (EtcdLab lab = EtcdLab.of(1)) {
-            EtcdLab.Node node = lab.nodes().get(0);
-            for (int run = 1; run <= runs; run++) {
-                System.err.println("restore " + run + " of " + runs);
-                for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
-                    aws.roundTrip(roundTrip);
-                    measured.addRun(
-                            OURS,
-                            node.own(tool)
-                                    .env("PATH", etcdctl.toAbsolutePath().getParent() + ":" + System.getenv("PATH"))
-                                    .args("--backup-url", "s3://bench/ours", "--restore", "latest"),
-                            aws);
-                    if (!Files.exists(node.dataDir.resolve("member/snap/db"))) {
-                        throw new IllegalStateException("nothing was restored to " + node.dataDir);
-                    }
-                    node.loseDisk();
-                    measured.addRun(THEIRS, shell(RESTORE).args(folder.toString()), aws);
-                    Servers.delete(folder.resolve("restored"));
+        Measurements results = new Measurements();
+        for (int run = 1; run <= runs; run++) {
+            System.err.println("restore " + run + " of " + runs);
+            methods.forEach((name, method) -> {
+                measure(results, name, method.restore());
+                if (!Files.exists(node.dataDir.resolve("member/snap/db"))) {
+                    throw new IllegalStateException(name + " restored nothing to " + node.dataDir);
                 }
-            }
+                Servers.delete(node.dataDir);
+            });
         }
-        return measured;
+        return results;
     }
 
-    private void prepare(String script) {
-        ToolRunner.Run run = shell(script).run();
-        if (run.exit() != 0) {
-            throw new IllegalStateException(run.toString());
-        }
+    private void measure(Measurements results, String name, ToolRunner command) {
+        Path programs = Path.of(Servers.program("etcd-client", "etcdctl"))
+                .toAbsolutePath()
+                .getParent();
+        Duration before = ownCpuTime();
+        results.addRun(
+                name,
+                aws.serving(command)
+                        .env("AWS_ENDPOINT_URL_S3", bucket.url().toString())
+                        .env("PATH", programs + ":" + System.getenv("PATH")));
+        results.add(name, "stand-in CPU s", ownCpuTime().minus(before).toMillis() / 1000.0);
+        results.addRatio(name, "wall ratio", THEIRS);
+    }
+
+    private static Duration ownCpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    }
+
+    /** The restore is for a group of one. Only etcd-aws-cluster also looks up the group and checks for other members. */
+    private Method using(ToolRunner tool, String prefix) {
+        ToolRunner withStore = tool.args("--backup-url", STORE + "/" + prefix);
+        return new Method(
+                withEtcd(withStore).args("--backup", "--backup-temp-dir", folder.toString()),
+                node.own(withStore).args("--restore", "latest"));
+    }
+
+    private ToolRunner withEtcd(ToolRunner command) {
+        return command.args("--endpoints", etcd.url().toString()).args(etcd.tlsOptions());
     }
 
     private ToolRunner shell(String script) {
-        return ToolRunner.command("sh", "-c", script, "sh")
-                .aws(moto.url())
+        return ToolRunner.command("sh", "-euc", script, "sh")
                 .env("AWS_DEFAULT_REGION", Moto.REGION)
-                .env("ETCDCTL", etcdctl.toString());
+                .env("FOLDER", folder.toString())
+                .env("STORE", STORE);
     }
 
-    private static void fill(EtcdServer etcd, int megabytes) {
-        System.err.println("writing " + megabytes + " MB to etcd");
-        Random random = new Random(1);
-        byte[] bytes = new byte[VALUE_BYTES / 4 * 3];
+    private void fill(int megabytes) {
+        System.err.println("filling etcd to " + megabytes + " MB");
         try (EtcdConnection connection = etcd.connect()) {
-            for (int key = 0; key < megabytes * (1_000_000 / VALUE_BYTES); key++) {
-                random.nextBytes(bytes);
-                connection
-                        .transaction()
-                        .put("key" + key, Base64.getEncoder().encodeToString(bytes))
-                        .commit();
+            while (etcd.ask("maintenance/status", new JsonObject())
+                            .get("dbSize")
+                            .getAsLong()
+                    < megabytes * 1_000_000L) {
+                EtcdTransaction transaction = connection.transaction();
+                for (int i = 0; i < PUTS_PER_TRANSACTION; i++) {
+                    byte[] bytes = new byte[random.nextInt(VALUE_BYTES / 4 * 3)];
+                    random.nextBytes(bytes);
+                    transaction = transaction.put(
+                            "/key/" + random.nextLong(), Base64.getEncoder().encodeToString(bytes));
+                }
+                transaction.commit();
             }
         }
     }
