@@ -24,7 +24,6 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpRequest;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.RetryStrategy;
 
@@ -159,7 +158,7 @@ final class ClientFactory {
     private static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C connected(
             B builder, Duration timeout, ProxyVariables proxies) {
         // The SDK's default sets up TLS even for http URLs, and interprets NO_PROXY differently from the AWS CLI.
-        return builder.httpClient(UrlConnectionHttpClient.create(url -> connection(url, timeout, proxies)))
+        return builder.httpClient(BulkHttpClient.create(url -> connection(url, timeout, proxies)))
                 .build();
     }
 
