@@ -8,32 +8,34 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads bytes at any position of a file through a buffer of one page. The file is not mapped, because a disk error would then
- * crash the JVM. Not thread-safe.
+ * Reads bytes at any position of a file through two buffers, because a walk alternates between a branch and its children. It reads
+ * ahead while the positions ascend. The file is not mapped, because a disk error would then crash the JVM. Not thread-safe.
  */
 @NullMarked
 final class PageReader {
-    private static final int BUFFER_BYTES = 4096;
+    private static final int PAGE_BYTES = 4096;
+    private static final int BUFFER_BYTES = 16 * PAGE_BYTES;
 
     private final FileChannel file;
-    private final byte[] buffer = new byte[BUFFER_BYTES];
-    private long start;
-    private int length;
+    private Window current = new Window();
+    private Window other = new Window();
 
     PageReader(FileChannel file) {
         this.file = file;
     }
 
     int unsignedByte(long position) throws IOException {
-        return Byte.toUnsignedInt(buffer[load(position)]);
+        Window window = windowAt(position);
+        return Byte.toUnsignedInt(window.buffer[(int) (position - window.start)]);
     }
 
     byte[] bytes(long position, int count) throws IOException {
         byte[] bytes = new byte[count];
         for (int done = 0; done < count; ) {
-            int offset = load(position + done);
-            int available = Math.min(count - done, length - offset);
-            System.arraycopy(buffer, offset, bytes, done, available);
+            Window window = windowAt(position + done);
+            int offset = (int) (position + done - window.start);
+            int available = Math.min(count - done, window.length - offset);
+            System.arraycopy(window.buffer, offset, bytes, done, available);
             done += available;
         }
         return bytes;
@@ -44,19 +46,48 @@ final class PageReader {
         return ByteBuffer.wrap(bytes(position, count)).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Makes the buffer contain the position, and returns its index in the buffer. */
-    private int load(long position) throws IOException {
-        if (position < start || position >= start + length) {
-            start = position - position % BUFFER_BYTES;
+    private Window windowAt(long position) throws IOException {
+        return current.contains(position) ? current : moveTo(position);
+    }
+
+    private Window moveTo(long position) throws IOException {
+        if (other.contains(position) || !current.isFollowedBy(position)) {
+            Window previous = current;
+            current = other;
+            other = previous;
+        }
+        if (!current.contains(position)) {
+            current.load(file, position);
+        }
+        return current;
+    }
+
+    /** A buffered range of the file. */
+    private static final class Window {
+        private final byte[] buffer = new byte[BUFFER_BYTES];
+        private long start;
+        private int length;
+
+        boolean contains(long position) {
+            return position >= start && position < start + length;
+        }
+
+        /** Returns true if the position is in one of the next two pages. */
+        boolean isFollowedBy(long position) {
+            return position >= start + length && position < start + length + 2 * PAGE_BYTES;
+        }
+
+        void load(FileChannel file, long position) throws IOException {
+            int wanted = isFollowedBy(position) ? Math.min(2 * length + PAGE_BYTES, BUFFER_BYTES) : PAGE_BYTES;
+            start = position - position % PAGE_BYTES;
             length = 0;
             while (position >= start + length) {
-                int count = file.read(ByteBuffer.wrap(buffer, length, BUFFER_BYTES - length), start + length);
+                int count = file.read(ByteBuffer.wrap(buffer, length, wanted - length), start + length);
                 if (count < 0) {
                     throw new EOFException("the file is shorter than expected");
                 }
                 length += count;
             }
         }
-        return (int) (position - start);
     }
 }
