@@ -21,6 +21,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.ResponseOp;
+import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
@@ -169,6 +170,8 @@ final class CannedEtcd {
                     case "MemberAdd" -> add((MemberAddRequest) request);
                     case "Status" ->
                         StatusResponse.newBuilder().setVersion("3.5.0").setLeader(1);
+                    case "Snapshot" ->
+                        SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(CannedSnapshot.bytes()));
                     case "Watch" -> {
                         boolean isNew = ((WatchRequest) request).hasCreateRequest();
                         yield WatchResponse.newBuilder().setCreated(isNew);

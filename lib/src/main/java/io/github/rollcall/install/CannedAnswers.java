@@ -22,6 +22,8 @@ final class CannedAnswers implements AutoCloseable {
     /** By AWS's action, or by path. */
     private final Properties answers = new Properties();
 
+    private volatile int lastUploadBytes;
+
     /** Starts a server for plain HTTP. */
     CannedAnswers() throws IOException {
         this(HttpServer.create(ANY_PORT, 0));
@@ -86,7 +88,12 @@ final class CannedAnswers implements AutoCloseable {
     /** The bucket accepts every write. It lists one slot, and has only the status of one job. */
     private void answerAsS3(HttpExchange exchange) throws IOException {
         try (exchange) {
-            exchange.getRequestBody().readAllBytes();
+            int received = exchange.getRequestBody().readAllBytes().length;
+            if (exchange.getRequestMethod().equals("PUT")) {
+                lastUploadBytes = received;
+            } else if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.getResponseHeaders().set("Content-Length", String.valueOf(lastUploadBytes));
+            }
             exchange.getResponseHeaders().set("x-amz-request-id", "1");
             exchange.getResponseHeaders().set("ETag", "\"1\"");
             exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
@@ -95,6 +102,11 @@ final class CannedAnswers implements AutoCloseable {
                         .getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, upload.length);
                 exchange.getResponseBody().write(upload);
+                return;
+            }
+            if ("uploadId=1".equals(exchange.getRequestURI().getQuery())) {
+                // If --check cannot abort its upload, it completes the upload, as a large backup does.
+                exchange.sendResponseHeaders(403, -1);
                 return;
             }
             if (!exchange.getRequestMethod().equals("GET")) {

@@ -29,7 +29,7 @@ public class TrainingProcessTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "etcd-aws-cluster | jetcd.cluster.MemberAddResponse;httpserver.ServerImpl;s3.model.ListObjectsV2Response;s3.model.PutObjectResponse | CLUSTER_STATE=new",
+                "etcd-aws-cluster | jetcd.cluster.MemberAddResponse;httpserver.ServerImpl;s3.model.ListObjectsV2Response;s3.model.PutObjectResponse;CompleteMultipartUploadResponse | CLUSTER_STATE=new;stored key=",
                 "etcd-presence    | jetcd.kv.TxnResponse            | : ready",
                 "lbmanager        | jetcd.kv.GetResponse;RegisterInstancesWithLoadBalancerResponse;RegisterTargetsResponse | : ready",
                 "elb-presence     | DeregisterTargetsResponse       | ''",

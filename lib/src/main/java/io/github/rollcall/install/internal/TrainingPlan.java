@@ -91,9 +91,9 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                                 member.strip(),
                                 "--learner --output environment" + member + etcd),
                         List.of(
-                                // The stand-in for etcd has no snapshot, so only the check reaches S3's write calls.
+                                // The canned snapshot is small, so only the check makes a multipart upload.
                                 "--backup --check --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
-                                "--backup --wait 0s --backup-url s3://bucket --backup-temp-dir ." + etcd + aws,
+                                "--backup --wait 0s --backup-url s3://bucket --backup-temp-dir ." + secureEtcd + aws,
                                 "--list-backups --backup-url s3://bucket" + aws));
             case "etcd-presence" -> usually("--all --docker-host tcp://" + ANSWERS + secureEtcd + http);
             default -> usually("--version");
