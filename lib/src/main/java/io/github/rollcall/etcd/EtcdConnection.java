@@ -74,7 +74,7 @@ public final class EtcdConnection implements AutoCloseable {
             // What is wrong with the files is told at once.
             tls.grpcContext();
         }
-        this.endpoints = new EtcdEndpoints(urls, tls, login, threads, timeout, requireLeader);
+        this.endpoints = new EtcdEndpoints(urls, tls, login, threads, timeout, requireLeader, channel -> {});
         this.client = Client.builder()
                 // Required, and not used: the interceptor has the connections. Of an IPv6 URL jetcd makes no valid one.
                 .endpoints("http://127.0.0.1:2379")

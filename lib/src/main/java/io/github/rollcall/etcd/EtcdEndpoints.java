@@ -42,6 +42,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -75,6 +76,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
     private final Executor threads;
     private final Duration timeout;
     private final boolean requireLeader;
+    private final Consumer<NettyChannelBuilder> tuning;
     private final EventLoopGroup eventLoop;
     private final Map<URI, ManagedChannel> connections = new ConcurrentHashMap<>();
     /** How many addresses each one's name had when it was last looked up. */
@@ -94,6 +96,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
     /**
      * @param login or null for none: etcd may know the client by its certificate's common name
      * @param requireLeader whether a member without a leader is to refuse calls
+     * @param tuning changes the settings of each new connection
      */
     EtcdEndpoints(
             List<URI> urls,
@@ -101,7 +104,8 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
             PasswordAuthentication login,
             Executor threads,
             Duration timeout,
-            boolean requireLeader) {
+            boolean requireLeader,
+            Consumer<NettyChannelBuilder> tuning) {
         this.urls = urls;
         this.tls = tls;
         this.login = login;
@@ -109,6 +113,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
         this.threads = threads;
         this.timeout = timeout;
         this.requireLeader = requireLeader;
+        this.tuning = tuning;
     }
 
     /** Asks what jetcd's client has no method for. */
@@ -281,6 +286,7 @@ final class EtcdEndpoints implements ClientInterceptor, AutoCloseable {
                 // More would not fit into the memory that there is, as bytes and as objects.
                 .maxInboundMessageSize((int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE))
                 .disableRetry();
+        tuning.accept(builder);
         boolean secure = url.getScheme().equals("https");
         return (secure ? builder.sslContext(withFastKeyExchange(tls.grpcContext())) : builder.usePlaintext()).build();
     }

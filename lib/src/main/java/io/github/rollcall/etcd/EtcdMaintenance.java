@@ -19,7 +19,6 @@ import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.github.rollcall.etcd.internal.AlarmNames;
-import io.github.rollcall.etcd.internal.ReadAhead;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -29,16 +28,18 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -79,6 +80,8 @@ public final class EtcdMaintenance implements AutoCloseable {
     private final URI member;
     private final Duration timeout;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
+    private final AtomicInteger runningSnapshots = new AtomicInteger();
+    private final Supplier<EtcdEndpoints> connector;
     private final EtcdEndpoints endpoint;
 
     /**
@@ -92,7 +95,10 @@ public final class EtcdMaintenance implements AutoCloseable {
         this.member = member;
         this.timeout = timeout;
         PemFiles tls = new PemFiles(options.trust(), options.certificate(), options.key());
-        this.endpoint = new EtcdEndpoints(List.of(member), tls, options.login(), threads, timeout, false);
+        PasswordAuthentication login = options.login();
+        this.connector =
+                () -> new EtcdEndpoints(List.of(member), tls, login, threads, timeout, false, SnapshotBuffers::useFor);
+        this.endpoint = connector.get();
     }
 
     /** Returns the state of the member, which needs no quorum. */
@@ -180,16 +186,13 @@ public final class EtcdMaintenance implements AutoCloseable {
                 .withExecutor(Runnable::run);
         ClientCall<SnapshotRequest, SnapshotResponse> call =
                 endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
+        runningSnapshots.incrementAndGet();
         try {
-            ReadAhead<SnapshotResponse> chunks = new ReadAhead<>(call, SnapshotRequest.getDefaultInstance());
-            // The digest follows the chunk that reports no remaining bytes, so read to the end of the stream.
-            for (Optional<SnapshotResponse> chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
-                chunk.get().getBlob().writeTo(out);
-            }
+            SnapshotPipe.transfer(call, out);
         } catch (StatusRuntimeException e) {
             throw failure(e, Duration.ofNanos(System.nanoTime() - start));
         } finally {
-            call.cancel("the snapshot is no longer being read", null);
+            runningSnapshots.decrementAndGet();
         }
     }
 
@@ -201,15 +204,25 @@ public final class EtcdMaintenance implements AutoCloseable {
     }
 
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
+        if (runningSnapshots.get() == 0) {
+            return call(endpoint, method, request, limit);
+        }
+        // A snapshot that is written slowly blocks its connection.
+        try (EtcdEndpoints spare = connector.get()) {
+            return call(spare, method, request, limit);
+        }
+    }
+
+    private <Q, A> A call(EtcdEndpoints connection, MethodDescriptor<Q, A> method, Q request, Duration limit) {
         for (int attempt = 1; ; attempt++) {
-            String token = endpoint.token();
+            String token = connection.token();
             long start = System.nanoTime();
             try {
-                return EtcdEndpoints.await(endpoint.ask(method, request, limit), limit);
+                return EtcdEndpoints.await(connection.ask(method, request, limit), limit);
             } catch (ExecutionException | TimeoutException e) {
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                 RollcallException failure = failure(e, elapsed.compareTo(limit) < 0 ? elapsed : limit);
-                if (attempt > 1 || !endpoint.logIn(String.valueOf(failure.getMessage()), token)) {
+                if (attempt > 1 || !connection.logIn(String.valueOf(failure.getMessage()), token)) {
                     throw failure;
                 }
             }

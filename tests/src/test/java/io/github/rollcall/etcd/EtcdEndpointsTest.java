@@ -146,7 +146,13 @@ class EtcdEndpointsTest extends EtcdScene {
         };
         PasswordAuthentication login = new PasswordAuthentication("root", new char[0]);
         EtcdEndpoints endpoints = closed(new EtcdEndpoints(
-                List.of(etcd().url()), new PemFiles(null, null, null), login, oneThread, Duration.ofSeconds(1), false));
+                List.of(etcd().url()),
+                new PemFiles(null, null, null),
+                login,
+                oneThread,
+                Duration.ofSeconds(1),
+                false,
+                channel -> {}));
 
         assertThat(CompletableFuture.supplyAsync(() -> endpoints.logIn("invalid auth token", null)))
                 .failsWithin(Duration.ofSeconds(30))

@@ -16,6 +16,9 @@ public final class SnapshotDigest extends OutputStream {
     private static final int DIGEST_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
 
+    /** The JVM uses the processor's SHA instructions only after a number of calls, which small slices reach sooner. */
+    private static final int SLICE_BYTES = 4096;
+
     private final MessageDigest sha256 = sha256();
 
     /** Holds the last bytes seen. They are not hashed until more follow, because they may be the digest itself. */
@@ -47,7 +50,9 @@ public final class SnapshotDigest extends OutputStream {
         int fromTail = Math.min(held, excess);
         int fromBytes = excess - fromTail;
         sha256.update(tail, 0, fromTail);
-        sha256.update(bytes, offset, fromBytes);
+        for (int done = 0; done < fromBytes; done += SLICE_BYTES) {
+            sha256.update(bytes, offset + done, Math.min(SLICE_BYTES, fromBytes - done));
+        }
         System.arraycopy(tail, fromTail, tail, 0, held - fromTail);
         System.arraycopy(bytes, offset + fromBytes, tail, held - fromTail, length - fromBytes);
         size += length;
