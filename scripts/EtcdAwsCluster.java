@@ -266,9 +266,11 @@ class EtcdAwsCluster extends Tool {
 // Without CompileCommand=quiet, the JVM would print these settings on stdout.
 //RUNTIME_OPTIONS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000
 //RUNTIME_OPTIONS -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000 -XX:CompileCommand=quiet
-//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::engineUpdate,0.0002
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.0002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.0002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0002
+// All other code would keep collecting profiles for that compiler, which costs a backup a sixth of its CPU time.
+//RUNTIME_OPTIONS -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileBranches
 // The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 // Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
