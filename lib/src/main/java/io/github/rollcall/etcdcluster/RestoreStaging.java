@@ -242,7 +242,7 @@ final class RestoreStaging implements AutoCloseable {
         try (Stream<Path> files = Files.walk(tree)) {
             return files.sorted(Comparator.reverseOrder()).toList();
         } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
+            throw e.getCause();
         }
     }
 }
