@@ -18,12 +18,11 @@ import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 /** Divides a large transfer into parts, which run concurrently and are retried separately. */
 @NullMarked
 final class Parts {
-    private static final int CONCURRENCY = 4;
     private static final long MIN_PART_BYTES = 32L << 20;
     private static final int MAX_PARTS = 8;
 
-    /** A transfer that is slower than this many bytes per second is abandoned and retried. */
-    private static final long MIN_RATE = 256 * 1024;
+    /** A part that is slower than this many bytes per second is abandoned and retried. All parts share one network link. */
+    private static final long MIN_RATE = 128 * 1024;
 
     private Parts() {}
 
@@ -39,7 +38,7 @@ final class Parts {
 
     /** Runs the task for each index below the count, and returns the results in that order. */
     static <T> List<T> concurrently(int count, IntFunction<T> task) {
-        ExecutorService pool = Executors.newFixedThreadPool(CONCURRENCY, new DaemonThreads("s3"));
+        ExecutorService pool = Executors.newFixedThreadPool(MAX_PARTS, new DaemonThreads("s3"));
         try {
             List<Future<T>> futures = IntStream.range(0, count)
                     .mapToObj(i -> pool.submit(() -> task.apply(i)))
