@@ -4,9 +4,10 @@ import com.google.gson.JsonObject;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.Sizes;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
 import io.github.rollcall.etcdcluster.backup.internal.BackupWork;
-import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
-import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
+import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
+import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
 import io.github.rollcall.etcdcluster.backup.internal.SpaceNeeded;
 import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
 import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
@@ -57,6 +58,8 @@ public final class RestoreDrill {
             return object + "\n";
         }
     }
+
+    private record Downloaded(Path file, DatabaseSummary data) {}
 
     private final BackupService backups;
     private final Path folder;
@@ -109,12 +112,10 @@ public final class RestoreDrill {
         Backup backup = attempts.retried(() -> resolve(choice));
         RestoreCommand command = commandFor(backup, installed);
         log.info("verifying", "key", backup.key(), "bytes", backup.size(), "etcd", command.version());
-        try (Workspace workspace = new Workspace(folderFor(backup))) {
-            Path snapshot = attempts.retried(() -> {
-                Path file = workspace.file("snapshot.db");
-                backups.store().download(backup, file);
-                return file;
-            });
+        try (Workspace workspace = new Workspace(folderFor(backup));
+                BackupProgress progress = BackupProgress.onTerminalOr(log)) {
+            Downloaded snapshot = attempts.retried(() -> download(backup, workspace.file("snapshot.db"), progress));
+            progress.begin("restoring");
             TemporaryEtcd etcd = new TemporaryEtcd(installed, command, workspace, attempts.shutdown());
             return attempts.once(() -> serve(etcd, snapshot, backup));
         } catch (IOException e) {
@@ -167,15 +168,20 @@ public final class RestoreDrill {
         return folder;
     }
 
-    private static Result serve(TemporaryEtcd etcd, Path snapshot, Backup backup) {
+    private Downloaded download(Backup backup, Path file, BackupProgress progress) {
         try {
-            TemporaryEtcd.Contents contents = etcd.serve(snapshot, DatabaseCheck.check(snapshot));
+            return new Downloaded(file, CheckedDownloads.from(backups.store()).download(backup, file, progress));
+        } catch (IOException e) {
+            throw RollcallException.of(ExitCode.CONFIG, "cannot verify the backup " + backup.key(), e);
+        }
+    }
+
+    private static Result serve(TemporaryEtcd etcd, Downloaded snapshot, Backup backup) {
+        try {
+            TemporaryEtcd.Contents contents = etcd.serve(snapshot.file(), snapshot.data());
             return new Result(backup, contents.revision(), contents.keys());
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot verify the backup " + backup.key(), e);
-        } catch (DamagedDatabaseException e) {
-            throw new RollcallException(
-                    ExitCode.DATA, "the backup " + backup.key() + " is damaged: " + e.getMessage(), e);
         } catch (RollcallException e) {
             String verdict = e.exit() == ExitCode.DATA ? " is damaged: " : " was not verified: ";
             throw new RollcallException(e.exit(), "the backup " + backup.key() + verdict + e.getMessage(), e);

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
-import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
-import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
+import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
@@ -106,8 +106,9 @@ final class Restorer implements AutoCloseable {
         try {
             RestoreStaging area = RestoreStaging.open(options.dataDir(), options.walDir());
             DatabaseSummary data;
-            try {
-                data = download(backup, area.snapshot());
+            try (BackupProgress progress = BackupProgress.onTerminalOr(Log.of(view.id()))) {
+                data = download(backup, area.snapshot(), progress);
+                progress.begin("restoring");
                 run(view, restore, area);
                 area.seal();
             } catch (IOException | RuntimeException e) {
@@ -122,13 +123,9 @@ final class Restorer implements AutoCloseable {
         elapsed = elapsed.plusNanos(shutdown.nanoTime() - begun);
     }
 
-    private DatabaseSummary download(Backup backup, Path file) throws IOException {
+    private DatabaseSummary download(Backup backup, Path file, BackupProgress progress) throws IOException {
         try {
-            requireNonNull(store).download(backup, file);
-            return DatabaseCheck.check(file);
-        } catch (DamagedDatabaseException e) {
-            throw new RollcallException(
-                    ExitCode.DATA, "the backup " + backup.key() + " is damaged: " + e.getMessage(), e);
+            return CheckedDownloads.from(requireNonNull(store)).download(backup, file, progress);
         } catch (RollcallException failure) {
             throw failure.exit() == ExitCode.DATA ? damaged(String.valueOf(failure.getMessage()), failure) : failure;
         }

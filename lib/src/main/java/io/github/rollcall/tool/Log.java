@@ -1,5 +1,6 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.StatusLine;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
@@ -50,6 +51,7 @@ public final class Log {
      */
     public static synchronized void configure(Format format, Level level) {
         set(new Settings(format, level, Log::print));
+        StatusLine.setAllowed(format == Format.text && isLoggable(Level.INFO));
         for (Handler handler : ROOT.getHandlers()) {
             ROOT.removeHandler(handler);
         }
@@ -83,7 +85,7 @@ public final class Log {
 
     /** In one piece, so that no other thread's line comes between. */
     static void print(LogLine line) {
-        System.err.print(line);
+        StatusLine.STDERR.print(line.toString());
     }
 
     /** @param details keys and values in turn; what is null is left out */

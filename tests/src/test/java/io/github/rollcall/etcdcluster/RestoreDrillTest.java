@@ -131,7 +131,7 @@ class RestoreDrillTest {
     }
 
     @Test
-    void aRestoreCommandThatHangsCanBeStopped() throws IOException {
+    void aRestoreCommandThatHangsIsReportedAndCanBeStopped() throws IOException {
         String key = store(TestDatabase.of(7, 100));
         Path started = programs.resolve("started");
         for (String name : List.of("etcdutl", "etcdctl")) {
@@ -141,6 +141,7 @@ class RestoreDrillTest {
                 .env("PATH", programs + ":" + EtcdLab.pathWithEtcd())
                 .start()) {
             await().until(() -> Files.exists(started));
+            run.says("verify: progress phase=restoring elapsed=");
 
             assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(75);
             assertThat(run.out()).isEmpty();
@@ -195,6 +196,25 @@ class RestoreDrillTest {
             // A process that nobody has reaped yet has no command.
             await().until(() ->
                     ProcessHandle.of(id).flatMap(etcd -> etcd.info().command()).isEmpty());
+        }
+    }
+
+    @Test
+    void aTerminalShowsTheProgressInPlace() throws IOException {
+        String key = store(TestDatabase.of(7, 100));
+        try (ToolRunner.Run run = ToolRunner.withoutJbang("EtcdAwsCluster")
+                .under("python3", "-c", "import pty, sys; pty.spawn(sys.argv[1:])")
+                .aws(Moto.shared().url())
+                .env("PATH", pathWithEtcdThat("exec sleep 600"))
+                .args("--verify-backup", key, "--backup-url=s3://" + bucket + "/etcd", "--backup-temp-dir=" + folder)
+                .startWithOpenInput()) {
+            await().atMost(run.patience())
+                    .untilAsserted(() -> assertThat(run.out()).contains("\rrestoring, "));
+
+            run.handle().children().forEach(ProcessHandle::destroy);
+            run.exit();
+
+            assertThat(run.out()).containsPattern("\r +\r[^\r]*error: ").doesNotContain("phase=");
         }
     }
 

@@ -6,13 +6,17 @@ import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.aws.internal.s3.S3Location;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
+import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
+import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
 import io.github.rollcall.etcdcluster.backup.internal.ProbedStore;
 import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.Provenance;
 import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
+import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -30,12 +34,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Stores backups as objects directly below a prefix of an S3 bucket. The client is created by the first call. Thread-safe. */
 @NullMarked
-final class S3BackupStore implements HistoryStore, ProbedStore {
+final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads {
     /** This user metadata marks the objects that Rollcall wrote. Retention deletes no others. */
     private static final String MARKER = "rollcall-backup";
 
@@ -172,6 +179,13 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
 
     @Override
     public void download(Backup backup, Path file) {
+        try (BackupProgress progress = BackupProgress.onTerminal()) {
+            download(backup, file, progress);
+        }
+    }
+
+    @Override
+    public DatabaseSummary download(Backup backup, Path file, BackupProgress progress) {
         try {
             Files.deleteIfExists(file);
             try (FileChannel channel = FileChannel.open(
@@ -180,11 +194,11 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
                 FileRange content = new FileRange(channel, 0, backup.size());
                 try {
-                    bucket.download(backup.key(), content);
+                    bucket.download(backup.key(), content, progress.begin("downloading", backup.size()));
                 } catch (RollcallException e) {
                     throw failure("download " + url(backup), e);
                 }
-                verify(backup, content);
+                return verify(backup, content, progress.begin("checking", backup.size()));
             }
         } catch (IOException e) {
             discard(file);
@@ -215,7 +229,9 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
         metadata.put(MARKER, FORMAT);
         Backup backup = Backup.of(location.prefix(), snapshot);
         return call("upload the backup to " + url(), () -> {
-            bucket.upload(backup.key(), snapshot.content(), metadata);
+            try (BackupProgress progress = BackupProgress.onTerminal()) {
+                bucket.upload(backup.key(), snapshot.content(), metadata, progress.begin("uploading", backup.size()));
+            }
             long stored = bucket.head(backup.key()).map(S3Bucket.Head::size).orElse(0L);
             if (stored != backup.size()) {
                 throw new RollcallException(
@@ -241,18 +257,33 @@ final class S3BackupStore implements HistoryStore, ProbedStore {
         });
     }
 
-    private void verify(Backup backup, FileRange content) throws IOException {
+    /** Checks the digest and the structure concurrently. After a wrong digest, closing the file ends the other check. */
+    private DatabaseSummary verify(Backup backup, FileRange content, LongConsumer counter) throws IOException {
+        FutureTask<DatabaseSummary> structure = new FutureTask<>(() -> DatabaseCheck.check(content.file()));
+        new DaemonThreads("check").newThread(structure).start();
         SnapshotDigest check = new SnapshotDigest();
-        content.copyTo(check);
+        content.copyTo(check, counter);
         if (check.verified()
                 .filter(digest -> digest.startsWith(backup.digest()))
                 .isEmpty()) {
             throw damaged(backup, "its content does not match its digest");
         }
         try {
-            DatabaseCheck.check(content.file());
-        } catch (DamagedDatabaseException e) {
-            throw damaged(backup, String.valueOf(e.getMessage()));
+            return structure.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RollcallException(ExitCode.TEMPORARY, "the check of the backup was interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof DamagedDatabaseException damage) {
+                throw damaged(backup, String.valueOf(damage.getMessage()));
+            }
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw new IllegalStateException(e.getCause());
         }
     }
 

@@ -6,13 +6,16 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.backup.Snapshot.Quorum;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
 import io.github.rollcall.etcdcluster.backup.internal.SpaceNeeded;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -26,6 +29,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -102,12 +106,25 @@ class SnapshotTaker {
     }
 
     private Snapshot receive(Snapshot.Origin origin, long size, Snapshot.Source source) {
-        try {
+        try (BackupProgress progress = BackupProgress.onTerminal()) {
             checkSpace(size);
-            return Snapshot.receive(origin, directory, source);
+            return Snapshot.receive(origin, directory, out -> {
+                source.writeTo(counting(out, progress.begin("receiving", size)));
+                progress.begin("checking");
+            });
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.CONFIG, "cannot write the snapshot to --backup-temp-dir", e);
         }
+    }
+
+    private static OutputStream counting(OutputStream file, LongConsumer counter) {
+        return new FilterOutputStream(file) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                file.write(bytes, offset, length);
+                counter.accept(length);
+            }
+        };
     }
 
     /** A backup without the list of members is better than no backup. */

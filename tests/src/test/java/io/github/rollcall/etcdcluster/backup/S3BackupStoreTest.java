@@ -9,12 +9,15 @@ import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.PrefixGuard;
 import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.ec2.InstanceMetadataClient;
+import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
+import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,6 +177,22 @@ class S3BackupStoreTest {
         assertThat(failure.exit()).isEqualTo(ExitCode.DATA);
         assertThat(failure).hasMessageContaining("is damaged: page 3");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aDownloadFromAScriptsOwnStoreIsCheckedToo() throws IOException {
+        BackupStore unchecked = (BackupStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BackupStore.class}, (self, method, arguments) -> null);
+        CheckedDownloads downloads = CheckedDownloads.from(unchecked);
+        Backup backup = new Backup("own.db", Instant.EPOCH, 1, 7, "3.5.30", "", 0);
+        Path sound = Files.write(folder.resolve("sound"), TestDatabase.of(7, 1));
+        Path damaged = Files.write(folder.resolve("damaged"), new byte[8192]);
+
+        try (BackupProgress progress = BackupProgress.onTerminal()) {
+            assertThat(downloads.download(backup, sound, progress).revision()).isEqualTo(7);
+            assertThatThrownBy(() -> downloads.download(backup, damaged, progress))
+                    .hasMessageContaining("own.db is damaged");
+        }
     }
 
     @Test

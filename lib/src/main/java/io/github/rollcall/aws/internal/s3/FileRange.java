@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -32,8 +33,13 @@ public record FileRange(FileChannel file, long start, long length) {
 
     /** Writes the content of the range to a stream. */
     public void copyTo(OutputStream out) throws IOException {
+        copyTo(out, bytes -> {});
+    }
+
+    /** Writes the content of the range to a stream, and adds the bytes to a counter. */
+    public void copyTo(OutputStream out, LongConsumer counter) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = open()) {
+        try (InputStream in = open(new PartProgress(counter))) {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 out.write(buffer, 0, count);
             }
@@ -48,7 +54,7 @@ public record FileRange(FileChannel file, long start, long length) {
     }
 
     /** Returns a stream that reads the range from its start. Closing the stream does not close the file. */
-    InputStream open() {
+    InputStream open(PartProgress progress) {
         return new InputStream() {
             private long offset;
 
@@ -69,6 +75,7 @@ public record FileRange(FileChannel file, long start, long length) {
                     throw new EOFException("the file is shorter than expected");
                 }
                 offset += count;
+                progress.reached(offset);
                 return count;
             }
         };

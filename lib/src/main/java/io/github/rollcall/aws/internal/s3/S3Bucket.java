@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -209,9 +210,9 @@ public final class S3Bucket {
         });
     }
 
-    /** Uploads a file of any size. The object appears complete or not at all. */
-    public void upload(String key, FileRange content, Map<String, String> metadata) {
-        namingHeader(() -> uploading(key, upload -> upload.file(content, metadata)));
+    /** Uploads a file of any size, and adds the sent bytes to the counter. The object appears complete or not at all. */
+    public void upload(String key, FileRange content, Map<String, String> metadata, LongConsumer counter) {
+        namingHeader(() -> uploading(key, upload -> upload.file(content, metadata, counter)));
     }
 
     /**
@@ -234,10 +235,11 @@ public final class S3Bucket {
      *
      * @param key the key of the object
      * @param destination a range that has the size of the object
+     * @param counter receives the number of bytes of each block that arrives
      * @throws IOException if the file cannot be written
      */
-    public void download(String key, FileRange destination) throws IOException {
-        Optional<IOException> failure = call(s3 -> new S3Download(s3, name, key).into(destination));
+    public void download(String key, FileRange destination, LongConsumer counter) throws IOException {
+        Optional<IOException> failure = call(s3 -> new S3Download(s3, name, key).into(destination, counter));
         if (failure.isPresent()) {
             throw failure.get();
         }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -29,7 +30,7 @@ final class S3Download {
      * Fills the destination, which has the size of the object. A failure to write the file is returned and not thrown, because the
      * SDK would retry it and report it as a network failure.
      */
-    Optional<IOException> into(FileRange destination) {
+    Optional<IOException> into(FileRange destination, LongConsumer counter) {
         List<FileRange> parts = Parts.of(destination);
         List<Optional<IOException>> failures = Parts.concurrently(parts.size(), i -> {
             FileRange part = parts.get(i);
@@ -40,7 +41,8 @@ final class S3Download {
                     .range(parts.size() == 1 ? null : "bytes=" + offset + "-" + (offset + part.length() - 1))
                     .overrideConfiguration(Parts.timeout(part))
                     .build();
-            return s3.getObject(request, (response, body) -> receive(response, body, part));
+            PartProgress progress = new PartProgress(counter);
+            return s3.getObject(request, (response, body) -> receive(response, body, part, progress));
         });
         return failures.stream().flatMap(Optional::stream).findFirst();
     }
@@ -52,7 +54,8 @@ final class S3Download {
         }
     }
 
-    private static Optional<IOException> receive(GetObjectResponse response, InputStream body, FileRange part) {
+    private static Optional<IOException> receive(
+            GetObjectResponse response, InputStream body, FileRange part, PartProgress progress) {
         checkOrigin(response);
         byte[] buffer = new byte[FileRange.BUFFER_BYTES];
         for (long offset = 0; offset < part.length(); ) {
@@ -71,6 +74,7 @@ final class S3Download {
                 return Optional.of(e);
             }
             offset += count;
+            progress.reached(offset);
         }
         return Optional.empty();
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.NullMarked;
@@ -46,7 +47,8 @@ final class S3Upload {
             return new Body(RequestBody.fromString(text), encode(crc), null);
         }
 
-        static Body of(FileRange content) {
+        static Body of(FileRange content, LongConsumer counter) {
+            PartProgress progress = new PartProgress(counter);
             CRC32 crc = new CRC32();
             try {
                 content.copyTo(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
@@ -54,7 +56,7 @@ final class S3Upload {
                 throw RollcallException.of(ExitCode.TEMPORARY, "cannot read the file to upload", e);
             }
             return new Body(
-                    RequestBody.fromContentProvider(content::open, content.length(), BINARY),
+                    RequestBody.fromContentProvider(() -> content.open(progress), content.length(), BINARY),
                     encode(crc),
                     Parts.timeout(content));
         }
@@ -90,15 +92,15 @@ final class S3Upload {
         return put(Body.of(text), condition);
     }
 
-    String file(FileRange content, Map<String, String> metadata) {
+    String file(FileRange content, Map<String, String> metadata, LongConsumer counter) {
         List<FileRange> parts = Parts.of(content);
         if (parts.size() <= 1) {
-            return put(Body.of(content), request -> request.metadata(metadata));
+            return put(Body.of(content, counter), request -> request.metadata(metadata));
         }
         String uploadId = begin(metadata);
         try {
             List<CompletedPart> sent =
-                    Parts.concurrently(parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i))));
+                    Parts.concurrently(parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i), counter)));
             String etag = s3.completeMultipartUpload(request -> request.bucket(bucket)
                             .key(key)
                             .uploadId(uploadId)

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,8 @@ class S3RefusalsTest {
     private static final int SMALL = 20_000;
     private static final int LARGER_THAN_SOCKET_BUFFERS = 12 << 20;
     private static final int TWO_PARTS = (32 << 20) + 1;
+
+    private final AtomicLong counted = new AtomicLong();
 
     @TempDir
     private Path folder;
@@ -46,6 +49,9 @@ class S3RefusalsTest {
                             .mapToLong(EarlyS3.Request::length)
                             .sum())
                     .isEqualTo(size);
+            assertThat(counted)
+                    .as("the progress, in which repeated bytes count once")
+                    .hasValue(size);
         }
     }
 
@@ -83,8 +89,8 @@ class S3RefusalsTest {
         Response archived = Response.error(403, "InvalidObjectState", "The operation is not valid");
         try (EarlyS3 s3 = new EarlyS3(request -> Optional.of(archived));
                 FileChannel file = file(1)) {
-            RollcallException failure = catchThrowableOfType(
-                    RollcallException.class, () -> bucket(s3.url()).download("key", new FileRange(file, 0, 1)));
+            RollcallException failure = catchThrowableOfType(RollcallException.class, () -> bucket(s3.url())
+                    .download("key", new FileRange(file, 0, 1), bytes -> {}));
 
             assertThat(failure).hasMessageContaining("archived").hasMessageNotContaining("credentials");
             assertThat(failure.exit()).isEqualTo(78);
@@ -95,7 +101,7 @@ class S3RefusalsTest {
     void aFullDiskIsNotANetworkFailure() throws IOException {
         try (EarlyS3 s3 = new EarlyS3(request -> Optional.of(new Response(200, "ETag: \"etag\"\r\n", "data")));
                 FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
-            assertThatThrownBy(() -> bucket(s3.url()).download("key", new FileRange(full, 0, 4)))
+            assertThatThrownBy(() -> bucket(s3.url()).download("key", new FileRange(full, 0, 4), bytes -> {}))
                     .isInstanceOf(IOException.class);
         }
     }
@@ -129,7 +135,7 @@ class S3RefusalsTest {
 
     private void upload(EarlyS3 s3, int size) throws IOException {
         try (FileChannel file = file(size)) {
-            bucket(s3.url()).upload("key", new FileRange(file, 0, size), Map.of());
+            bucket(s3.url()).upload("key", new FileRange(file, 0, size), Map.of(), counted::addAndGet);
         }
     }
 
