@@ -70,6 +70,7 @@ class ElbPresenceBench {
                 LoadBalancerName=sys.argv[1], Instances=[{"InstanceId": sys.argv[2]}])
             """;
 
+    /** {@code ROLLCALL_BENCH_SEEDS} sets the number of simulated scale-ins, each of which takes about a minute. 0 skips them. */
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 2;
         Measurements measured = new Measurements();

@@ -66,6 +66,10 @@ class EtcdPresenceBench {
             wait $!
             """;
 
+    /**
+     * {@code ROLLCALL_BENCH_CONTAINERS} lists the numbers of running containers. {@code ROLLCALL_BENCH_IDLE} sets the seconds for which
+     * the idle tool is measured.
+     */
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 10;
         String levels = System.getenv().getOrDefault("ROLLCALL_BENCH_CONTAINERS", "20");

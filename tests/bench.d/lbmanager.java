@@ -82,7 +82,7 @@ class LbManagerBench {
 
     /**
      * Runs the parts that {@code ROLLCALL_BENCH_PARTS} names: resync, once and scale by default, or also speed, rest and faults.
-     * {@code ROLLCALL_BENCH_KEYS} lists the numbers of keys for scale.
+     * {@code ROLLCALL_BENCH_KEYS} lists the numbers of keys for scale. The part faults uses plain HTTP.
      */
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 5;
