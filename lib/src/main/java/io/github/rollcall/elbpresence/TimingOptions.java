@@ -3,6 +3,7 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
+import io.github.rollcall.tool.internal.UnitDefault;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +30,7 @@ public final class TimingOptions extends OptionGroup {
 
     @Option(
             names = "--drain-timeout",
+            preprocessor = UnitDefault.class,
             paramLabel = "DURATION",
             description = "After deregistering, wait this long for the drain to finish (default: wait only for a"
                     + " termination hook).")

@@ -1,6 +1,7 @@
 package io.github.rollcall.process;
 
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.internal.UnitDefault;
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +25,7 @@ public final class MonitoringOptions extends OptionGroup {
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
+            preprocessor = UnitDefault.class,
             description = "Serve the status page at /, and /status.json, /metrics (Prometheus), /healthz and /readyz.")
     void setHttp(String hostPort) {
         Matcher m = HOST_PORT.matcher(hostPort);

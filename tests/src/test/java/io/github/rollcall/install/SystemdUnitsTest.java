@@ -40,7 +40,7 @@ class SystemdUnitsTest {
         install("/opt/newer/bin");
 
         assertThat(Files.getPosixFilePermissions(unit)).isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
-        assertThat(unit).content().contains("systemctl edit", "'exec /opt/newer/bin/elb-presence ");
+        assertThat(unit).content().contains("systemctl edit", "ExecStart=/opt/newer/bin/elb-presence ");
     }
 
     @Test

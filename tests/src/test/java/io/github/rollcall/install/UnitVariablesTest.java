@@ -95,8 +95,35 @@ class UnitVariablesTest {
             UnitFile unit = UnitFile.shipped(name);
 
             assertThat(unit.toolCommand(Map.of(variable, value))).containsSequence(arguments.split("\\|"));
-            assertThat(unit.toolCommand(Map.of(variable, ""))).isEqualTo(unit.toolCommand(Map.of()));
+            assertThat(parsedOptions(unit, Map.of(variable, ""))).isEqualTo(parsedOptions(released(name), Map.of()));
+            assertThat(unit.toolCommand(Map.of())).isEqualTo(released(name).toolCommand(Map.of()));
         }
+    }
+
+    /** systemd tags each command with its program's name, unless the unit sets one tag for all, including those of a drop-in. */
+    @ParameterizedTest
+    @CsvSource({"elb-presence@.service", "server-with-presence.service", "lbmanager.service", "etcd-watch.service"})
+    void everyCommandKeepsItsOwnJournalTag(String name) throws IOException {
+        assertThat(UnitFile.shipped(name).text())
+                .contains("\nExecStart=/usr/local/bin/")
+                .doesNotContain("SyslogIdentifier=");
+    }
+
+    private static UnitFile released(String name) {
+        return new UnitFile(Release.V0_7_0.file("lib/src/main/resources/io/github/rollcall/install/systemd/" + name));
+    }
+
+    private static List<String> parsedOptions(UnitFile unit, Map<String, String> settings) {
+        List<String> words = unit.toolCommand(settings);
+        CommandLine tool = new CommandLine(InProcess.tool(words.get(0)));
+        // The unit of lbmanager uses its default subcommand.
+        Stream<String> subcommand = Stream.of("run").filter(tool.getSubcommands()::containsKey);
+        CommandLine.ParseResult parsed = tool.registerConverter(Duration.class, Durations::parse)
+                .parseArgs(Stream.concat(subcommand, words.stream().skip(1)).toArray(String[]::new));
+        CommandLine.ParseResult last = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
+        return last.matchedOptions().stream()
+                .map(option -> option.longestName() + option.stringValues())
+                .toList();
     }
 
     /** Each line works with the unit of the named release, and must have the same effect with today's unit. */

@@ -269,7 +269,7 @@ class InstallTest {
     void removeLeavesNothing() throws IOException {
         assertThat(units(shared).resolve("elb-presence@.service"))
                 .content()
-                .contains("'exec " + bin(shared) + "/elb-presence ");
+                .contains("ExecStart=" + bin(shared) + "/elb-presence ");
         copy();
         assertThat(remove("elb-presence")).contains("elb-presence: removed");
 

@@ -1,6 +1,7 @@
 package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.internal.UnitDefault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,8 @@ final class StopTimeCheck {
                     .dropWhile(word -> !word.equals(option))
                     .skip(1)
                     .findFirst()
+                    // An empty value leaves no word, so the next option follows.
+                    .flatMap(word -> word.startsWith("--") ? UnitDefault.of(tool, option) : Optional.of(word))
                     .or(() -> Optional.ofNullable(tool.findOption(option)).map(OptionSpec::defaultValue))
                     .map(Durations::parse)
                     .orElse(Duration.ZERO);

@@ -157,6 +157,7 @@ class UnitMistakesTest implements Systemd {
         "elb-presence, --drain-timeout 70s, 160, 170s",
         "elb-presence, --drain-timeout=3m --linger 150 --stop-timeout 10s, 160, 350s",
         "elb-presence, --drain-timeout 3m, 0,",
+        "elb-presence, --drain-timeout  --linger 20s, 160, 180s",
         "elb-presence, --drain-timeout soon --linger, 160,",
         "elb-presence, --drain-timeout 60s -- server --linger 1h, 180,",
         "elb-presence, --register-only, 90,",

@@ -44,13 +44,18 @@ class UnitSettingsBootTest extends BootScene {
         boot();
         for (Unit unit : UNITS) {
             assertSameAsReleased(unit, OLD_SETTINGS, "");
-            assertSameAsReleased(unit, "ROLLCALL_DRAIN_TIMEOUT=\nROLLCALL_HTTP=\nROLLCALL_OPTIONS=", "");
-            assertSameAsReleased(unit, "", "Environment=");
+            assertSameAsReleased(unit, "ROLLCALL_OPTIONS=", "");
             assertSameAsReleased(
                     unit,
                     OLD_SETTINGS,
                     "ExecStart=\nExecStart=/usr/local/bin/elb-presence --leave-on ${LEAVE_ON} $OPTIONS");
         }
+
+        // The tool replaces an empty value with the unit's default, which UnitVariablesTest verifies.
+        assertThat(calls("current", FOLLOWER, "", "Environment="))
+                .containsExactly("--drain-timeout||--leave-on|", "--deregister-only|--drain-timeout|60s");
+        assertThat(calls("current", SERVER, "ROLLCALL_DRAIN_TIMEOUT=", ""))
+                .containsExactly("--drain-timeout||--leave-on|spot,scale-in|--", "--deregister-only");
 
         String settings = "ROLLCALL_DRAIN_TIMEOUT=3m\nROLLCALL_HTTP=[::]:9\nLEAVE_ON=none\nSERVER=serve\n";
         assertThat(calls("current", FOLLOWER, settings + "OPTIONS=--elb a", ""))
