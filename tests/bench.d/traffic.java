@@ -2,7 +2,7 @@
 //DESCRIPTION Counts the requests that fail while hosts restart or leave, with and without elb-presence.
 //JAVA 17+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
-//RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
+//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.logging.config.file=/dev/null
 //DEPS io.github.rollcall:rollcall-parent:0.8.0@pom
 //DEPS io.github.rollcall:rollcall:0.8.0
 //DEPS io.etcd:jetcd-core
@@ -49,6 +49,9 @@ class TrafficBench {
     /** The scenes mostly wait, so they overlap. Their starts are spread out, so that few daemons start at the same time. */
     private static final Duration STAGGER = Duration.ofSeconds(7);
 
+    private static final int MOST_AT_ONCE = 12;
+    private static final Duration LONGEST_CLIENT_LAG = Duration.ofSeconds(1);
+
     private record Row(Scene scene, Contender contender) {
         String name() {
             return scene.title() + ": " + contender.name();
@@ -56,6 +59,10 @@ class TrafficBench {
 
         WebFleet.Result play() throws IOException, InterruptedException, ExecutionException {
             WebFleet.Result result = WebFleet.play(scene, contender);
+            if (result.clientLag().compareTo(LONGEST_CLIENT_LAG) > 0) {
+                throw new IllegalStateException("the machine is too busy: a request was sent "
+                        + result.clientLag().toMillis() + " ms late");
+            }
             System.err.printf(
                     "%s: %d of %d requests failed%n",
                     name(), result.losses().failed(), result.losses().sent());
@@ -70,7 +77,7 @@ class TrafficBench {
             System.err.println("ROLLCALL_BENCH_ROWS matches no row; a row has a name such as 'scale-in: no tool'");
             System.exit(64);
         }
-        ExecutorService threads = Executors.newCachedThreadPool();
+        ExecutorService threads = Executors.newFixedThreadPool(MOST_AT_ONCE);
         List<Map.Entry<Row, Future<WebFleet.Result>>> started = new ArrayList<>();
         for (int run = 1; run <= runs; run++) {
             for (Row row : rows) {

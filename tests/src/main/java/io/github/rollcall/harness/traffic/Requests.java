@@ -17,6 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 
 /** Sends 30 requests per second to a loopback port, without waiting for responses. A tenth of them take 2 seconds. */
 final class Requests implements AutoCloseable {
@@ -32,6 +34,8 @@ final class Requests implements AutoCloseable {
     private final List<Future<Boolean>> sent = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final long start = System.nanoTime();
+    private final AtomicLong longestLagNanos = new AtomicLong();
 
     Requests(int port) {
         this.port = port;
@@ -42,8 +46,32 @@ final class Requests implements AutoCloseable {
         if (sent.size() < MOST) {
             // If exactly every tenth request were slow, round robin would send all slow requests to one host.
             Duration work = random.nextInt(10) == 0 ? SLOW : Duration.ZERO;
-            sent.add(threads.submit(() -> succeeds(port, work)));
+            long due = start + TimeUnit.SECONDS.toNanos(sent.size()) / PER_SECOND;
+            sent.add(threads.submit(() -> {
+                longestLagNanos.accumulateAndGet(System.nanoTime() - due, Math::max);
+                return succeeds(port, work);
+            }));
         }
+    }
+
+    /** Returns the longest time by which a request was sent late. */
+    Duration longestLag() {
+        return Duration.ofNanos(longestLagNanos.get());
+    }
+
+    /** Waits for this time. On a busy machine, it waits longer if necessary, until 20 new requests have ended. */
+    void continueFor(Duration time) throws InterruptedException {
+        int first = snapshot().size();
+        Thread.sleep(time.toMillis());
+        Awaitility.await("new requests").pollDelay(Duration.ZERO).until(() -> endedSince(first) >= 20);
+    }
+
+    private long endedSince(int first) {
+        return snapshot().stream().skip(first).filter(Future::isDone).count();
+    }
+
+    private synchronized List<Future<Boolean>> snapshot() {
+        return List.copyOf(sent);
     }
 
     /**

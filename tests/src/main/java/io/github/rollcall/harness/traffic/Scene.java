@@ -35,31 +35,33 @@ public enum Scene {
     }
 
     /** Returns when every host is in service again or has shut down. */
-    void play(List<WebHost> hosts) throws IOException, InterruptedException, ExecutionException {
+    void play(List<WebHost> hosts, Requests requests) throws IOException, InterruptedException, ExecutionException {
         switch (this) {
             case SCALE_IN -> hosts.get(0).scaleIn();
             case SPOT -> hosts.get(0).interruptSpot();
-            case RESTART_ONE, RESTART_ONLY -> hosts.get(0).restart().awaitInService();
-            case RESTART_ALL -> restartTogether(hosts);
+            case RESTART_ONE, RESTART_ONLY -> hosts.get(0).restart(requests).awaitInService();
+            case RESTART_ALL -> restartTogether(hosts, requests);
             case ROLL -> {
                 for (WebHost host : hosts) {
-                    host.restart().awaitInService();
+                    host.restart(requests).awaitInService();
                 }
             }
             case HASTY_ROLL -> {
                 for (WebHost host : hosts) {
-                    host.restart();
+                    host.restart(requests);
                 }
                 hosts.forEach(WebHost::awaitInService);
             }
         }
     }
 
-    private static void restartTogether(List<WebHost> hosts) throws InterruptedException, ExecutionException {
+    private static void restartTogether(List<WebHost> hosts, Requests requests)
+            throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            for (Future<WebHost> restart :
-                    hosts.stream().map(host -> threads.submit(host::restart)).toList()) {
+            for (Future<WebHost> restart : hosts.stream()
+                    .map(host -> threads.submit(() -> host.restart(requests)))
+                    .toList()) {
                 restart.get().awaitInService();
             }
         } finally {

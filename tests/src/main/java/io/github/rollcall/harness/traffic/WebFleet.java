@@ -27,9 +27,10 @@ public final class WebFleet {
      * The result of a scene.
      *
      * @param length the time until every host was in service again or had shut down
+     * @param clientLag the longest time by which a request was sent late, which shows how busy the machine was
      * @param exitCodes the exit codes of the daemons that the scene stopped
      */
-    public record Result(Losses losses, Duration length, List<Integer> exitCodes) {}
+    public record Result(Losses losses, Duration length, Duration clientLag, List<Integer> exitCodes) {}
 
     private WebFleet() {}
 
@@ -58,15 +59,16 @@ public final class WebFleet {
         try (Haproxy haproxy = new Haproxy(hosts.stream().collect(Collectors.toMap(WebHost::id, WebHost::port)));
                 TargetGroupFollower follower = new TargetGroupFollower(group, haproxy);
                 Requests requests = new Requests(haproxy.port())) {
-            Thread.sleep(BEFORE.toMillis());
+            requests.continueFor(BEFORE);
             long start = System.nanoTime();
-            scene.play(hosts);
+            scene.play(hosts, requests);
             Duration length = Duration.ofNanos(System.nanoTime() - start);
-            Thread.sleep(AFTER.toMillis());
+            requests.continueFor(AFTER);
             follower.requireRunning();
             return new Result(
                     requests.finish(),
                     length,
+                    requests.longestLag(),
                     hosts.stream().flatMap(host -> host.exitCodes().stream()).toList());
         }
     }

@@ -62,12 +62,12 @@ final class WebHost implements AutoCloseable {
     }
 
     /** Restarts the server. Like {@code systemctl restart}, it returns before the host is in service again. */
-    WebHost restart() throws IOException, InterruptedException {
+    WebHost restart(Requests requests) throws IOException, InterruptedException {
         if (!stopDaemon()) {
             Thread.sleep(PAUSE_AFTER_FAILURE.toMillis());
         }
         server.stop();
-        Thread.sleep(SERVER_RESTART.toMillis());
+        requests.continueFor(SERVER_RESTART);
         server.startAgain();
         daemon = command.map(ToolCommand::start);
         return this;
