@@ -1,2 +1,12 @@
-/** Publishes the Docker containers of a host in etcd, in load balancers and in DNS. */
+/**
+ * Publishes the Docker containers of a host in etcd, in load balancers and in DNS.
+ *
+ * <p>Safety rules, with their classes and tests:
+ *
+ * <ul>
+ *   <li>Which keys and DNS records a container gets: {@code PublicationRules}. Tested by {@code PublicationRulesTest}.
+ *   <li>A container's keys count as withdrawn only when etcd has confirmed it: {@code HostTraffic}, {@code KeyWriter}. Tested
+ *       by {@code HostTrafficTest}, {@code KeyWriterTest}.
+ * </ul>
+ */
 package io.github.rollcall.containers;

@@ -1,2 +1,15 @@
-/** Keeps this instance in its load balancers while its service runs. */
+/**
+ * Keeps this instance in its load balancers while its service runs.
+ *
+ * <p>Safety rules, with their classes and tests:
+ *
+ * <ul>
+ *   <li>When elb-presence is ready, and when it gives up: {@code PresenceDaemon}, {@code Readiness}. Tested by
+ *       {@code PresenceDaemonTest}.
+ *   <li>Which outcome a target or a set of keys has: {@code TargetRoute}, {@code KeyRoute}. Tested by {@code TargetRouteTest},
+ *       {@code KeyRouteTest}.
+ *   <li>elb-presence does not undo a removal by another client: {@code TargetRegistration}. Tested by
+ *       {@code RegistrationStagesTest}.
+ * </ul>
+ */
 package io.github.rollcall.elbpresence;

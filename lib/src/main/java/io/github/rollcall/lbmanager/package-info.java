@@ -1,2 +1,19 @@
-/** The commands of lbmanager, which synchronizes the members of load balancers with keys in etcd. */
+/**
+ * The commands of lbmanager, which synchronizes the members of load balancers with keys in etcd.
+ *
+ * <p>Safety rules, with their classes and tests:
+ *
+ * <ul>
+ *   <li>Which step lbmanager takes next, and which removals it holds back: {@code Planner}, {@code ChangeRules}. Tested by
+ *       {@code ChangePlanTest}, {@code LoadBalancerReconcilerTest}, {@code DnsReconcilerTest}.
+ *   <li>Which members leave a full load balancer, and when: {@code RoomRule}. Tested by {@code FullBalancerReconcilerTest}.
+ *   <li>A read that may lag does not prove that a member is absent: {@code ReadLag}. Tested by
+ *       {@code LoadBalancerReconcilerTest}.
+ *   <li>A replaced or restored etcd suspends removals: {@code EtcdRestoreGuard}. Tested by {@code EtcdRestoreGuardTest}.
+ *   <li>Only a leader that has read the current keys makes changes: {@code Leadership}, {@code Activation}. Tested by
+ *       {@code ActivationTest}, {@code LbManagerHaTest}.
+ *   <li>A leader that cannot read AWS steps down: {@code StepDownPolicy}. Tested by {@code StepDownPolicyTest}.
+ *   <li>An import changes only the keys that it has written: {@code V2Plan}. Tested by {@code V2PlanTest}.
+ * </ul>
+ */
 package io.github.rollcall.lbmanager;

@@ -1,2 +1,16 @@
-/** The entry point for operators' scripts and for JShell. */
+/**
+ * The entry point for operators' scripts and for JShell.
+ *
+ * <p>Safety rules, with their classes and tests:
+ *
+ * <ul>
+ *   <li>A script keeps the last healthy member in service: {@code LastMemberRule}. Tested by {@code LastMemberRuleTest}.
+ *   <li>An interrupted loop does not empty a load balancer: {@code RollDetector}, {@code LastMemberGuard}. Tested by
+ *       {@code RepeatedLoopTest}.
+ *   <li>A script puts back only the members that it took out: {@code MemberLookup}, {@code ChangedMember}. Tested by
+ *       {@code ScriptsWithASecondActorTest}.
+ *   <li>A script records a member before it deregisters that member: {@code RegistrationChange}, {@code DeregistrationRecords}.
+ *       Tested by {@code ScriptRegistrationsTest}, {@code InterruptedScriptsTest}.
+ * </ul>
+ */
 package io.github.rollcall.script;

@@ -4,7 +4,12 @@ import io.github.rollcall.lifecycle.Presence;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** A daemon, as {@link ServiceSequence} sees it. Only {@link #stop} may block. */
+/**
+ * A daemon, as {@link ServiceSequence} sees it. Only {@link #stop} may block.
+ *
+ * <p>A daemon implements {@code Participant}, and supplies one {@code Route} for each way by which traffic reaches the
+ * instance: a {@code TargetRoute} for a load balancer, or a {@code KeyRoute} for keys in etcd.
+ */
 @NullMarked
 public interface Participant {
     /**
