@@ -27,7 +27,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** Builds what a run and its check need from valid options: the command, the name, the slot, the plan and the ping. */
+/**
+ * Builds what a run and its check need from valid options: the command, the name, the slot, the plan and the ping.
+ *
+ * <p>The default name of a job is the command's file name plus a digest. The digest covers the type and the name as they are
+ * written, such as {@code asg self}, the slot length and the command line. It does not cover the region or the account.
+ */
 @NullMarked
 final class CronJob {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A registration that AWS accepts but never shows is repeated even without {@code --reassert}. The instance is not
  * registered again while another client drains it.
+ *
+ * <p>Two processes can run at once. The first that stops deregisters the instance, and the other registers it again only with
+ * {@code --reassert}. A process that starts during that drain registers the instance, and the stopping process leaves it
+ * registered.
  */
 @NullMarked
 final class TargetRegistration implements Activity {

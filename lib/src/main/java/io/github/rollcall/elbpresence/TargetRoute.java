@@ -29,7 +29,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One target during one departure. It makes the calls, and the sequence decides which call is due. Any thread may read it. */
+/**
+ * One target during one departure. It makes the calls, and the sequence decides which call is due. Any thread may read it.
+ *
+ * <p>Another client can cause these results:
+ *
+ * <ul>
+ *   <li>Without a hook, elb-presence can report a drain although another process has registered the instance in the last 10
+ *       seconds. The instance then stays registered. The check before a hook is completed can also miss a registration from the
+ *       last 10 seconds, because AWS shows it late.
+ *   <li>A {@code --register-only} that waits for a draining address registers it afterwards, even if another command has
+ *       deregistered it meanwhile.
+ * </ul>
+ */
 @NullMarked
 final class TargetRoute implements Route, Activity {
     /** The mode of elb-presence that leaves the target. */

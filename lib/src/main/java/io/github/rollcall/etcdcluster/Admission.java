@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>Once the cluster lists this node, its vote is missing until etcd starts. From then on the node continues for a short time
  * regardless of {@code --wait}, and no longer depends on AWS.
+ *
+ * <p>Two nodes that join at the same moment can exceed {@code --max-members} by one.
  */
 @NullMarked
 final class Admission {

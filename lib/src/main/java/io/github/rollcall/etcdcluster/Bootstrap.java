@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** This node's part in the handshake by which the founders agree on a member list and an {@link Origin}. Not thread-safe. */
+/**
+ * This node's part in the handshake by which the founders agree on a member list and an {@link Origin}. Not thread-safe.
+ *
+ * <p>A founder that is late or has crashed takes the member list from a founder whose etcd has started.
+ */
 @NullMarked
 final class Bootstrap implements AutoCloseable {
     /** How long a node publishes its decision. The other nodes pause for at most 2 s between their attempts. */

@@ -23,7 +23,30 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Downloads a backup, restores it in a {@link RestoreStaging} area, and moves it into place. Not thread-safe. */
+/**
+ * Downloads a backup, restores it in a {@link RestoreStaging} area, and moves it into place. Not thread-safe.
+ *
+ * <p>A restore has these steps:
+ *
+ * <ol>
+ *   <li>Every instance of the group confirms that it has no data.
+ *   <li>The founders agree on the backup. Its digest and the revision bump are part of the cluster token that they compare. The
+ *       token also gets a counter if the store already knows the resulting cluster id.
+ *   <li>Each founder downloads the backup, verifies its SHA-256 digest, and restores it into {@code rollcall-restore} inside
+ *       the data directory.
+ *   <li>Each founder checks the group and the store again. If a newer backup has appeared, {@code --restore latest} returns to
+ *       step 2.
+ *   <li>Each founder records the restore in the store, renames the restored data to {@code member}, and prints etcd's
+ *       parameters. Without write access, it logs a warning, and the cluster's first backup starts the new history.
+ * </ol>
+ *
+ * <p>A founder can be killed at any step. Its next start deletes an incomplete restore, or completes an interrupted rename. If
+ * other founders have started etcd in the meantime, it restores the same backup as they did. If they already have a quorum, it
+ * receives the data from their leader.
+ *
+ * <p>A cluster id repeats only if the same backup is restored twice at the same addresses, and the store has neither a record
+ * nor a backup of the first restore.
+ */
 @NullMarked
 final class Restorer implements AutoCloseable {
     /** Restored data that is ready to be moved into place. The token identifies the backup and the bump. */

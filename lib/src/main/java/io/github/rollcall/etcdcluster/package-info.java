@@ -27,5 +27,7 @@
  *   <li>A damaged database is not accepted as a backup: {@code DatabaseCheck}. Tested by {@code DatabaseCheckTest}.
  *   <li>etcd sees a restore completely or not at all: {@code RestoreStaging}. Tested by {@code RestoreStagingTest}.
  * </ul>
+ *
+ * <p>A response from a peer port may have at most 256 KiB, which is enough for about 100 members.
  */
 package io.github.rollcall.etcdcluster;

@@ -18,6 +18,20 @@ import org.jspecify.annotations.NullMarked;
  * therefore in a layer above the cache (JEP 350), from which they are loaded on demand. Turning the linking off with
  * {@code -XX:-AOTClassLinking} makes the start much slower.
  *
+ * <p>While the command line is parsed, {@code AwsClients.prepare} reads the trust store on a second thread. All HTTPS requests
+ * share {@code TlsSockets}, and so reuse their connections. {@code KeyExchange} avoids the slowest step of the first handshake.
+ * These alternatives are not used:
+ *
+ * <ul>
+ *   <li>One merged jar, compact object headers, or smaller stacks: The gain is a few percent at most.
+ *   <li>A linked runtime for installed commands: The gain is small, and the copy does not get the JDK's security updates.
+ *   <li>JBang's own class archive ({@code //CDS}): Its first run prints a line for each class that it cannot archive.
+ *   <li>Disabling bytecode verification instead of converting picocli: It gains less and is unsafe.
+ *   <li>Parsing only the needed certificates of the trust store: It would replace the JDK's verification with our own, to save
+ *       time on the second thread only.
+ *   <li>Building picocli's model without reflection: Scripts declare their options with annotations, which require reflection.
+ * </ul>
+ *
  * @param tool the name of the tool
  * @param folder receives the file {@code archive} and, for some tools, {@code layer}
  */

@@ -14,7 +14,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Sends the heartbeats and completes the hooks as the tool reports its progress. Each hook has a thread. Thread-safe. */
+/**
+ * Sends the heartbeats and completes the hooks as the tool reports its progress. Each hook has a thread. Thread-safe.
+ *
+ * <p>The termination hook gets a heartbeat after a third of its timeout, and at least every 2 minutes. The timeout is read
+ * again if the first heartbeat succeeds. The launch hook gets none. Both hooks are completed with {@code CONTINUE}.
+ */
 @NullMarked
 final class HookDriver {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);

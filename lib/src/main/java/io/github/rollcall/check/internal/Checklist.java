@@ -23,6 +23,21 @@ import org.jspecify.annotations.NullMarked;
  * The checks of one command line. Each check starts as soon as the fact that it depends on is known, runs concurrently with the
  * others, and has a time limit. A check that throws has failed. A check whose fact is unknown is reported as not checked. The
  * report lists the checks in the order in which they were added. Thread-safe.
+ *
+ * <p>An unexpected response is never reported as {@code ok}. These cases do not fail the check, because the tool works despite
+ * them.
+ *
+ * <ul>
+ *   <li>{@code ec2:Describe*} actions are denied: One warning. AWS lists them as prerequisites, but load balancers usually work
+ *       without them.
+ *   <li>STS, EC2 or Auto Scaling is unreachable, and the tool does not need it: {@code not checked}. A private subnet may have
+ *       no route to it.
+ *   <li>{@code announce} without {@code --wait} and hooks cannot reach AWS: {@code not checked}. It needs only etcd.
+ *   <li>One of several etcd endpoints is unreachable or has an expired certificate: Warning. Another endpoint works. All must
+ *       belong to one cluster.
+ *   <li>The same tool already listens on the port of {@code --http}: {@code not checked}. The check identifies the tool by
+ *       requesting {@code /metrics}.
+ * </ul>
  */
 @NullMarked
 public final class Checklist {

@@ -23,7 +23,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Implements {@code --check-unit}. It runs the tool's commands of an installed unit with {@code --check}, in a transient unit. */
+/**
+ * Implements {@code --check-unit}. It runs the tool's commands of an installed unit with {@code --check}, in a transient unit.
+ *
+ * <p>The check reads the unit and its drop-ins with {@code systemctl cat}, and runs the command in a transient unit. It also
+ * looks for mistakes that systemd accepts with at most a line in the journal.
+ *
+ * <ul>
+ *   <li>{@code unit sections}: A setting is outside its section, as in a drop-in without {@code [Service]}. Warning; the
+ *       setting is not applied.
+ *   <li>{@code settings file}: A line starts with {@code export}, is not an assignment, or has a quote that is not closed.
+ *       Warning.
+ *   <li>{@code settings file}: A variable is unused, and resembles a known one or starts with {@code CLUSTERCRON_} or
+ *       {@code ROLLCALL_}. Other variables may belong to a job. Warning.
+ *   <li>{@code settings file}: A drop-in has replaced {@code ExecStart=}, so that one of the unit's {@code ROLLCALL_} variables
+ *       has no effect. Warning.
+ *   <li>{@code stop timeout}: {@code TimeoutStopSec} does not exceed the time that the tool may need to stop. Warning.
+ *   <li>{@code timer}: The timer is disabled, stopped or masked. Warning.
+ *   <li>{@code timer}: {@code systemd-analyze calendar} rejects an {@code OnCalendar=}, or the timer cannot be loaded. Failed.
+ *   <li>{@code followed service}: A service in {@code BindsTo=} does not exist or is masked. Failed.
+ * </ul>
+ */
 @NullMarked
 public final class UnitCheck {
     private record Output(int exit, String text) {}

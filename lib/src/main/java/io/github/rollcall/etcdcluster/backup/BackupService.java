@@ -29,6 +29,20 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Takes backups, records where they come from, and applies the retention rules. Each method makes one attempt and throws a
  * {@link RollcallException} if it fails. Thread-safe.
+ *
+ * <p>A backup has these steps:
+ *
+ * <ol>
+ *   <li>A linearizable read confirms that the member is part of a quorum. If it fails, the next member is tried.
+ *   <li>The snapshot is streamed to a temporary file. Its SHA-256 digest and the structure of its database are verified. If
+ *       either is damaged, the next member is tried.
+ *   <li>The file is uploaded with a checksum that S3 verifies. The object appears complete or not at all.
+ *   <li>The size of the stored object is checked, and the key is printed.
+ *   <li>Expired backups are deleted.
+ * </ol>
+ *
+ * <p>A backup of more than 32 MiB is uploaded in parts, up to 8 at a time. For these requests, the tool waits at least one
+ * minute for a response, even if {@code --aws-timeout} is shorter.
  */
 @NullMarked
 public final class BackupService {

@@ -17,7 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Defragments one member per step, as {@link DefragRules} plans it. One thread calls {@link #step}; any thread may read. */
+/**
+ * Defragments one member per step, as {@link DefragRules} plans it. One thread calls {@link #step}; any thread may read.
+ *
+ * <p>Followers are defragmented first, and the leader transfers leadership before its turn. After a failure, the coordinator
+ * waits for an hour.
+ */
 @NullMarked
 final class Defragmenter {
     private static final Duration STANDBY = Duration.ofSeconds(1);

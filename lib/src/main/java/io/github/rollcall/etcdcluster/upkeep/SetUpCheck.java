@@ -33,6 +33,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code --check} for each mode of {@code etcd-aws-cluster}. Each method prints the report and returns the exit code.
+ *
+ * <p>Each mode checks the following:
+ *
+ * <ul>
+ *   <li>A start: The group, both ports of every other instance, the quorum, the data directory and its free space, etcd's
+ *       version and quota, {@code --output}, and what the next start would do.
+ *   <li>A start with a store: Also reading the store, the backup that would be restored and its age, the restore command, and
+ *       the space for a restore.
+ *   <li>{@code --watch}: The group, both ports of every other instance, the local member, writing to etcd, the notices and
+ *       hooks, and everything for {@code --backup}.
+ *   <li>{@code --backup}: The quorum, {@code --backup-temp-dir}, listing, writing, reading and deleting in the store, and the
+ *       age of the newest backup.
+ *   <li>{@code --leave}, {@code --promote}: The quorum, and whether the member could leave or be promoted now.
+ *   <li>{@code --client}: The group, the client ports and the quorum.
+ *   <li>{@code --list-backups}, {@code --verify-backup}: Reading the store; for the drill also the backup, the programs and
+ *       {@code --backup-temp-dir}.
+ * </ul>
+ *
+ * <p>Modes that change members or take snapshots also test etcd's root role, by listing the roles. The check runs {@code etcd}
+ * and its restore command only to read their versions.
  */
 @NullMarked
 public final class SetUpCheck {

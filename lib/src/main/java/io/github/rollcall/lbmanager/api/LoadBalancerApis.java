@@ -10,7 +10,18 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.route53.Route53Client;
 
-/** Provides the API for load balancers of every type and region. Each region has its own request rate. It is thread-safe. */
+/**
+ * Provides the API for load balancers of every type and region. Each region has its own request rate. It is thread-safe.
+ *
+ * <p>Each type makes these requests:
+ *
+ * <ul>
+ *   <li>{@code elb}. Reads: One request for up to 20 names, otherwise pages of 400. Changes: Up to 200 members per request.
+ *   <li>{@code alb}. Reads: The same, plus one request per target group. Changes: Up to 200 members per request.
+ *   <li>{@code route53}. Reads: One request per name, or pages of 300 per zone, whichever is fewer. Changes: One request at a
+ *       time per zone, for up to {@code --concurrency} names.
+ * </ul>
+ */
 @NullMarked
 public final class LoadBalancerApis {
     /** Route 53 allows an account five requests per second. */

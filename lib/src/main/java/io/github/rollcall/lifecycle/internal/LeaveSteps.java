@@ -25,6 +25,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>If that read fails for 2 minutes or is denied, the tool deregisters the instance again. It also repeats the drain, if the
  * last one ended or timed out before the hook began to wait.
+ *
+ * <p>Only an observation from the last few seconds completes the termination hook.
  */
 @NullMarked
 final class LeaveSteps {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Tests the permissions to register and to deregister with a member that cannot exist. AWS rejects that member after it has
  * authorized the request. The ID is not an address, so a target group of addresses rejects it too.
+ *
+ * <p>If deregistering is denied, the request to register names no member.
  */
 @NullMarked
 final class WriteProbes {

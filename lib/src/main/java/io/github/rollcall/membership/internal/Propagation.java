@@ -12,6 +12,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * How far a listed Route 53 change has spread to the name servers. Times are values of {@link System#nanoTime()} and tell when
  * the change was first listed.
+ *
+ * <p>A wait for the name servers ends when Route 53 reports {@code INSYNC}. It takes 60 seconds instead if
+ * {@code route53:GetChange} is denied or the ID of the change is not in etcd.
  */
 @NullMarked
 public sealed interface Propagation {

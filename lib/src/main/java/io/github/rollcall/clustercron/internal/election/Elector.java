@@ -22,7 +22,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the members' health and elects the master. It retries while AWS throttles or the master's health is in doubt. */
+/**
+ * Reads the members' health and elects the master. It retries while AWS throttles or the master's health is in doubt.
+ *
+ * <p>All nodes call AWS in the same second. The short default timeout lets them decide at about the same time.
+ */
 @NullMarked
 public final class Elector {
     /**

@@ -24,6 +24,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A standby stops watching a claim if the store shows that the command has run. etcd shows that in the claim, and S3 in the
  * history. If another run holds the lock of {@code --no-overlap}, the node tries once more after 2 seconds.
+ *
+ * <p>A standby polls the slot every 2 seconds. A claim is not final, because a node releases it if the command does not start.
+ * A node with {@code --grace} that finds a claim therefore watches it for 10 seconds, but not beyond the end of the slot. A
+ * release after these 10 seconds is missed.
  */
 @NullMarked
 public final class CoordinatedRun {

@@ -7,6 +7,8 @@ import org.jspecify.annotations.NullMarked;
  * How a run shows that it is alive. A run whose end is not recorded is lost when its last confirmation has expired, whatever its
  * slot and its timeout are.
  *
+ * <p>A run confirms that it is alive every 5 seconds in etcd, and every minute in S3.
+ *
  * @param interval the time between two confirmations. A shorter run sends none after its start.
  * @param lostAfter the time for which a confirmation is valid
  */

@@ -19,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One run's claim to a {@link Slot}. The command may start only after the store has acknowledged the claim, and from then on no
  * other node takes the slot. Not thread-safe.
+ *
+ * <p>A claim is kept for at least four slot lengths plus 30 seconds.
  */
 @NullMarked
 public final class SlotClaim {

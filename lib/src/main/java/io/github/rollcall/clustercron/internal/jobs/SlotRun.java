@@ -9,6 +9,11 @@ import org.jspecify.annotations.NullMarked;
  * The start of a command in a slot, as it is stored. A changed {@code --slot} or {@code --time-zone} has new slots, which are free,
  * so only this record shows that the command has just run.
  *
+ * <p>A new {@code --slot} or {@code --time-zone} has new slots. A start is skipped if both the old and the new setting put it
+ * into the same slot as the last run of the same job and command. The new slot is then taken. For example, after a run at 06:00
+ * and a change from {@code 1d} to {@code 1mo}, a start on the same day is skipped, and so is the rest of the month. A first
+ * start on a later day runs the job again.
+ *
  * @param command a digest of the command and its arguments
  * @param begin the start of the slot
  * @param end the end of the slot

@@ -19,6 +19,9 @@ import org.jspecify.annotations.NullMarked;
  * have different rules for the zone, unless the job starts within that difference of the slot's boundary. 1 February and 1 March
  * can fall into one slot of 30 days, so the master logs an error for a slot of 29 to 31 days.
  *
+ * <p>Each node computes the slot from its own clock, which also triggers its cron. A start up to one second before a slot
+ * belongs to that slot.
+ *
  * @param span the job, and the start and length of the period by this node's time zone rules
  * @param localName the local date and time of the start, with the zone. Nodes agree on it even if their rules for the zone differ.
  *     It is empty for a slot that does not follow the wall clock of a zone.

@@ -2,7 +2,12 @@ package io.github.rollcall.containers.internal.docker;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Classifies the host addresses to which Docker binds published ports. */
+/**
+ * Classifies the host addresses to which Docker binds published ports.
+ *
+ * <p>If a port is published several times, one binding is listed. All addresses are preferred to one address, any address to
+ * loopback, and IPv4 to IPv6.
+ */
 @NullMarked
 public final class Bindings {
     private Bindings() {}

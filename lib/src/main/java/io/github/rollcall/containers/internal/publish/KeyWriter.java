@@ -22,7 +22,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the keys in etcd equal to the latest publications. This class is thread-safe, and it never waits for etcd under its lock. */
+/**
+ * Keeps the keys in etcd equal to the latest publications. This class is thread-safe, and it never waits for etcd under its lock.
+ *
+ * <ul>
+ *   <li>A key with a port is under the container's lease. A key without a port has its own lease, and stays while any container
+ *       asks for it.
+ *   <li>After a crash, the next start removes the keys with a port of containers that stopped in the meantime, because Docker
+ *       may have reused their ports. Keys without a port are written again, and stale ones remain for up to the TTL.
+ *   <li>A process deletes only its own keys. If two processes publish one container, the last writer owns the keys. When it
+ *       stops, the other process restores them within {@code --interval}.
+ * </ul>
+ */
 @NullMarked
 public final class KeyWriter {
     static final String SUPERSEDED = "deleted in a switch; restart the container to announce it again";

@@ -18,7 +18,15 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks each permission on the store. A probe is written only after S3 has authorized the request that removes it. */
+/**
+ * Checks each permission on the store. A probe is written only after S3 has authorized the request that removes it.
+ *
+ * <p>If deleting in S3 is denied, the write has a condition that is never true. If aborting is denied, the upload is completed
+ * and its object is deleted.
+ *
+ * <p>etcd-aws-cluster writes its probe for a start with a store, {@code --backup} and {@code --watch}. It first tests that it
+ * may delete the object. Without {@code s3:DeleteObject}, it tests the write with a multipart upload that it aborts.
+ */
 @NullMarked
 public final class StoreChecks {
     /** No object has this ETag, so a request with it changes nothing. */

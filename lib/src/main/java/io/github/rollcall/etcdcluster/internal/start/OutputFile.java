@@ -18,7 +18,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** The destination that {@code --output} names, after symbolic links are followed. Immutable. */
+/**
+ * The destination that {@code --output} names, after symbolic links are followed. Immutable.
+ *
+ * <p>{@code --output} follows symbolic links, and replaces a regular file atomically if its content has changed. The file keeps
+ * its mode, and its owner if possible. A new file is readable by all users.
+ */
 @NullMarked
 public final class OutputFile {
     /** The same limit as in the Linux kernel. */

@@ -23,7 +23,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One run of {@code announce}. It joins with one key, and {@link ServiceSequence} decides when and how it leaves. */
+/**
+ * One run of {@code announce}. It joins with one key, and {@link ServiceSequence} decides when and how it leaves.
+ *
+ * <p>{@code announce} notices a deleted key within a third of {@code --ttl}, or within {@code --resync} if that is shorter.
+ * While it waits for health or for a drain, it slows down to about four requests per minute, or one while AWS throttles. A
+ * member that cannot receive traffic, such as a target in a group without a listener, ends {@code --wait} with a warning. If
+ * IAM denies reading the health, the deregistration delay counts from the observed start of the drain, or else from the denial.
+ */
 @NullMarked
 public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
     private final AnnouncedKey key;

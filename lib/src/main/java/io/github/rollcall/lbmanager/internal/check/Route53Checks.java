@@ -21,7 +21,11 @@ import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.RRType;
 
-/** Tests the permissions for Route 53 with requests that cannot have an effect. */
+/**
+ * Tests the permissions for Route 53 with requests that cannot have an effect.
+ *
+ * <p>The {@code UPSERT} is sent only after Route 53 has rejected the {@code DELETE} alone as invalid.
+ */
 @NullMarked
 final class Route53Checks {
     private static final String CHANGE = "route53:ChangeResourceRecordSets";

@@ -38,6 +38,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves one load balancer one step toward its keys: it observes, plans and applies. The keys are read again for every step, so a
  * member whose key has returned is not removed. It is thread-safe, but one load balancer must not be reconciled twice at once.
+ *
+ * <p>Changes that arrive during a request are combined into the next request. A problem in one load balancer delays no other.
+ * Among keys written in one transaction, the last in alphabetical order counts as the newest. A superseded key is not deleted
+ * if it was written again in the meantime. A guard holds back all removals of a change, because lbmanager does not choose
+ * between members for it.
+ *
+ * <p>lbmanager reads the keys of a load balancer from etcd again before each removal, so it removes nothing while etcd is
+ * unreachable. A key that is written while the request to AWS is under way comes too late, and its member is registered again.
  */
 @NullMarked
 public final class LoadBalancerReconciler {

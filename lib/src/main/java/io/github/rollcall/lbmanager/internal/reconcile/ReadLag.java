@@ -11,6 +11,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Decides whether the observation of a load balancer may lack a change, because AWS shows changes some seconds late. Pure.
  *
+ * <p>AWS shows changes some seconds late. After a start, a takeover or a failed change, lbmanager therefore waits 10 seconds
+ * before it accepts that a load balancer is empty. {@code --once} waits too.
+ *
  * @param reliableFrom a read that begins before this time may not show the latest change
  * @param isProvisional the observation may lack a change, and no read has begun since {@code reliableFrom}
  * @param isAwaited the next step waits for a reliable read

@@ -36,6 +36,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Decides when each load balancer is read and reconciled. A changed key queues its load balancer. A resync reads each lane in the
  * background and queues only the load balancers that need it. The loop starts paused. It is thread-safe.
+ *
+ * <p>Every {@code --resync}, lbmanager reads all load balancers and corrects manual changes. At the same interval, and at least
+ * every minute, it compares a checksum of all keys with its own. Both run in the background while new keys are processed. If
+ * the watch has missed a change, all keys are read again.
  */
 @NullMarked
 public final class ReconcileLoop {

@@ -24,6 +24,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The health of members, for the status page. It costs one request per load balancer, so it is loaded only while somebody views
  * the page, and at most once per resync interval. It is thread-safe.
+ *
+ * <p>If nobody has opened the page for two intervals, the first response has no health data. {@code status --from} repeats its
+ * request for that reason.
  */
 @NullMarked
 public final class HealthOnDemand {

@@ -6,7 +6,11 @@ import java.time.Instant;
 import java.util.Collection;
 import org.jspecify.annotations.NullMarked;
 
-/** Decides when a leader that cannot read AWS steps down. A replica in another zone may reach AWS. It is thread-safe. */
+/**
+ * Decides when a leader that cannot read AWS steps down. A replica in another zone may reach AWS. It is thread-safe.
+ *
+ * <p>If no replica can reach AWS, leadership rotates, and each replica keeps it twice as long each time.
+ */
 @NullMarked
 public final class StepDownPolicy {
     private static final int RESYNCS_WITHOUT_READ = 3;

@@ -9,7 +9,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Decides whether a cluster's next backup continues a history or starts one, and what a backup or a restore records. Pure. */
+/**
+ * Decides whether a cluster's next backup continues a history or starts one, and what a backup or a restore records. Pure.
+ *
+ * <p>A restore starts its history by storing a small record. For any other new cluster, the first backup starts the history. A
+ * cluster that is founded again at the same addresses has its old ID. It is recognized by its lower revision or by its members'
+ * new names. If the instances move to another group, their next backup starts a history of that group.
+ */
 @NullMarked
 public final class Succession {
     /**
