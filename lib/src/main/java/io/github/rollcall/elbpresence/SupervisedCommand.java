@@ -7,7 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The command that runs alongside the daemon. Its exit stops the daemon. Thread-safe. */
+/**
+ * The command that runs alongside the daemon. Its exit stops the daemon. Thread-safe.
+ *
+ * <p>Before JDK 21, the command starts with SIGQUIT blocked and may ignore {@code kill -QUIT}.
+ */
 @NullMarked
 final class SupervisedCommand {
     /** A command that already received the signal from the terminal has this long to exit before it gets SIGTERM. */

@@ -14,7 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Presents the notices and hooks on the status page and as metrics. Thread-safe. */
+/**
+ * Presents the notices and hooks on the status page and as metrics. Thread-safe.
+ *
+ * <p>If several notices apply, the first of {@code spot}, {@code scale-in}, {@code maintenance} and {@code rebalance} is shown.
+ */
 @NullMarked
 final class LifecycleReport {
     private final NoticeReader reader;

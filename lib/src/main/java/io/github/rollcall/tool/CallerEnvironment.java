@@ -27,6 +27,9 @@ import org.jspecify.annotations.NullMarked;
  *       on. Together they hold the launcher's {@code /proc/PID/environ} in Base64. The number is 0 if that file could not be
  *       read.
  * </ul>
+ *
+ * <p>A variable with an unusual name, such as {@code app.mode}, can be lost if {@code /proc} is not mounted, the environment
+ * exceeds 384 KiB, or the value is not UTF-8.
  */
 @NullMarked
 public final class CallerEnvironment {

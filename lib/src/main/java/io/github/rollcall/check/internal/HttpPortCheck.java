@@ -13,7 +13,11 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks that a daemon could listen on the address of {@code --http}. */
+/**
+ * Checks that a daemon could listen on the address of {@code --http}.
+ *
+ * <p>{@code --http} is checked even with options that never open the port, such as {@code --once}.
+ */
 @NullMarked
 final class HttpPortCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

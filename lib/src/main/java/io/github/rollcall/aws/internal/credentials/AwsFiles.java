@@ -21,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The shared config and credentials files, read as the AWS CLI reads them. The SDK's parser is not used, because it
  * ignores names in upper case and rejects indented lines. Instances are immutable snapshots.
+ *
+ * <p>{@code AWS_SHARED_CREDENTIALS_FILE} and {@code AWS_CONFIG_FILE} name other files. {@code $NAME} and {@code ~} are expanded
+ * in these variables, and in {@code BOTO_CONFIG} and {@code BOTO_PATH}.
  */
 @NullMarked
 public final class AwsFiles {

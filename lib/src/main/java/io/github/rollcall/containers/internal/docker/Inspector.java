@@ -12,7 +12,12 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Inspects containers. A failure is logged once and affects only that container. This class is not thread-safe. */
+/**
+ * Inspects containers. A failure is logged once and affects only that container. This class is not thread-safe.
+ *
+ * <p>A failed inspection is retried. Meanwhile the container has no DNS records, and after {@code docker unpause} it waits for
+ * its next health check.
+ */
 @NullMarked
 public final class Inspector {
     /** A failed request is not repeated for this many times its duration, so a stuck container rarely delays the others. */

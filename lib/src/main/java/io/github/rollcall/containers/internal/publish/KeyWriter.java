@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A process deletes only its own keys. If two processes publish one container, the last writer owns the keys. When it
  *       stops, the other process restores them within {@code --interval}.
  * </ul>
+ *
+ * <p>If etcd denies one of a container's keys, none of them is written. The exception is a DNS name below
+ * {@code compose.DOMAIN}: the other keys are written, and that name is tried again every 5 minutes.
  */
 @NullMarked
 public final class KeyWriter {

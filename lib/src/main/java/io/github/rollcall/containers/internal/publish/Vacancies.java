@@ -12,6 +12,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Finds load balancers that have no key, although a container of this host could serve them. This happens in class {@code single}
  * when the container that took over has stopped.
+ *
+ * <p>If the newer container of a switch-over is on another host and stops, the empty load balancer is reported within
+ * {@code --interval}.
  */
 @NullMarked
 final class Vacancies {

@@ -31,7 +31,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks everything that {@code lbmanager run} needs. An instance serves one check. */
+/**
+ * Checks everything that {@code lbmanager run} needs. An instance serves one check.
+ *
+ * <p>It tests the first 8 load balancers of a type and region at once, and the others at one per second.
+ */
 @NullMarked
 public final class DaemonCheck {
     /** This many load balancers of one type and region are checked without a pause. Their probes fit into AWS's burst. */

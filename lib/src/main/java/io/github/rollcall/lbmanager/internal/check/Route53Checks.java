@@ -25,6 +25,9 @@ import software.amazon.awssdk.services.route53.model.RRType;
  * Tests the permissions for Route 53 with requests that cannot have an effect.
  *
  * <p>The {@code UPSERT} is sent only after Route 53 has rejected the {@code DELETE} alone as invalid.
+ *
+ * <p>With {@code --policy upsert-only} and an IAM policy that denies {@code DELETE}, the permission to change Route 53 records
+ * is {@code not checked}.
  */
 @NullMarked
 final class Route53Checks {

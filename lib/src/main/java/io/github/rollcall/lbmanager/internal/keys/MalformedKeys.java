@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** The keys that are ignored because they are malformed, each with the reason. It is not thread-safe. */
+/**
+ * The keys that are ignored because they are malformed, each with the reason. It is not thread-safe.
+ *
+ * <p>A key may have 1,024 characters after the path. The status page names the first 1,000 malformed keys.
+ */
 @NullMarked
 public final class MalformedKeys {
     /** A key is shortened to this length in the log and on the status page. */

@@ -16,6 +16,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Looks up groups in Auto Scaling. The group of a cluster is found from its members, which works wherever the backup runs and
  * notices a detached cluster. Thread-safe.
+ *
+ * <p>The lookup calls {@code DescribeAutoScalingInstances} and {@code DescribeAutoScalingGroups}. If the first action is
+ * denied, a backup records the group that {@code --asg} names. Without {@code --asg}, it records the same group as the
+ * cluster's earlier backups.
  */
 @NullMarked
 public final class GroupFinder implements Groups {

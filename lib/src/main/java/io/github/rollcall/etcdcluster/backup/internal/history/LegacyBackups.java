@@ -9,6 +9,24 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Infers what earlier releases did not record. Backups of 0.3.0 have neither a history nor a group, and backups of 0.4.0 have no
  * region. No other class compares the clocks of different hosts to choose a backup. Pure.
+ *
+ * <ul>
+ *   <li>Backups of Rollcall 0.3.0 do not record a history. They count as part of the history of neighboring backups with the
+ *       same cluster ID. If there are no such backups, they are ordered by their times. If the newest one is dated in the
+ *       future, {@code --restore latest} exits with 78 and asks for a key.
+ *   <li>A new cluster at the addresses of an old cluster has the same cluster ID. If the old backups are from 0.3.0, only a
+ *       lower revision shows that the cluster is new. Without that sign, both count as one cluster. If a third cluster was
+ *       backed up between them, {@code --restore latest} can ask for a key. Give it the key of the backup that you want.
+ *   <li>Backups of Rollcall 0.4.0 record only the name of their group, and backups of 0.3.0 record no group. If such backups
+ *       show one cluster after another, {@code --restore latest} assumes that they belong to one group, and chooses the last
+ *       cluster. Two groups with the same name cannot be told apart until one of them runs 0.5.0 or later.
+ *   <li>Backups of 0.3.0 name no members, so a restore cannot look for members outside the group.
+ *   <li>If no retention policy is recorded, {@code --backup} without a {@code --keep-} option keeps all backups of 0.3.0.
+ *   <li>A retention policy that Rollcall 0.4.0 recorded counts as the policy of {@code --watch}. A {@code --keep-} value below
+ *       its default is replaced by the default.
+ *   <li>Rollcall 0.3.0 ignores the metadata of backups and the records of restores. It lists and restores every backup, but
+ *       chooses the latest by time. Rollcall 0.4.0 ignores the region and the account.
+ * </ul>
  */
 @NullMarked
 final class LegacyBackups {
