@@ -7,7 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** The configuration file that keeps needrestart from restarting a tool's units after a library update. */
+/**
+ * The configuration file that keeps needrestart from restarting a tool's units after a library update.
+ *
+ * <p>The exclusion is a file in {@code /etc/needrestart/conf.d}. With {@code --unit-dir}, that file is written only if systemd
+ * reads the folder.
+ */
 @NullMarked
 final class NeedrestartExclusion {
     /** The folders from which systemd loads units, relative to the root of a system. Longer paths come first. */

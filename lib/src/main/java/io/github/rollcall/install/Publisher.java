@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes a checkout's tools as a JBang catalog, either to a folder for a static web server or to a git branch. Versions of
  * the library that were published before are kept.
+ *
+ * <p>A bundle is rebuilt only if it is older than its script, the library or the JDK.
+ *
+ * <p>JBang requests every library from the publication before it tries Maven Central. This order ensures that JBang prefers
+ * your library to an artifact that someone else publishes on Maven Central under Rollcall's name. A script or a catalog cannot
+ * restrict a repository to certain libraries.
  */
 @NullMarked
 public final class Publisher {

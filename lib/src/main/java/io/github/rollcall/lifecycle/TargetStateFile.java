@@ -16,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Remembers across a stop and start that the instance is on standby or detached, because the metadata service can forget
  * that. The file has one line with the instance ID and the state. It exists only in those two states.
+ *
+ * <p>If the unit has several state folders, the file is found in any of them. {@code ROLLCALL_STATE_DIRECTORY} names the folder
+ * for a new file. elb-presence removes that folder from the {@code $STATE_DIRECTORY} of its command, unless it is the only one.
  */
 @NullMarked
 record TargetStateFile(Path path) {

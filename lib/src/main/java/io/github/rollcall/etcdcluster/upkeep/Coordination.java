@@ -13,6 +13,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Elects the coordinator, which is the one node that takes backups, removes members and defragments. The election is a leased key
  * in etcd. A full database accepts no such key, so the node of the Raft leader takes over in that case. Thread-safe.
+ *
+ * <p>The election and {@code LeaveLock} each use a leased key. During an alarm, etcd rejects both. The node of etcd's leader
+ * then coordinates a full database, and a member leaves without the key. A coordinator that fails three backups in a row lets
+ * another node try.
  */
 @NullMarked
 class Coordination implements AutoCloseable {

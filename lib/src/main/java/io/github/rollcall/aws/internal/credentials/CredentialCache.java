@@ -19,6 +19,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
  *
  * <p>Each renewal selects the source again, so rotated keys in files are picked up. If a renewal fails, the current
  * credentials stay in use while they are valid.
+ *
+ * <p>Credentials are renewed five minutes before they expire.
  */
 @NullMarked
 public final class CredentialCache {

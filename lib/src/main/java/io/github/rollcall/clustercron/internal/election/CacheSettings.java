@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * does the same if the cache is a symbolic link or larger than 4 MiB. A damaged cache is replaced, unless {@code filename} names a file
  * that does not start with a brace.
  *
+ * <p>A cached response is shared only between runs with the same load balancer or group, region, endpoint and AWS identity.
+ *
  * @param isNamed true if {@code filename} names the file; such a file is not overwritten unless it looks like a cache
  * @param expiry how long a response is used
  * @param lockTimeout how long to wait for another run that is calling AWS

@@ -11,6 +11,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The command of a job. It normally runs with its arguments unchanged. If the arguments are those of the timer's variable, and the
  * variable has shell syntax, a shell runs the whole line, as it would under cron.
+ *
+ * <p>If a standard stream is closed, the installed clustercron gives the command {@code /dev/null} instead.
  */
 @NullMarked
 public final class JobCommand {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Deletes expired slots and jobs after a run, because S3 has no leases. Each object states its own retention. Ages are measured
  * by the clock of S3, so a node with a wrong clock cannot free a slot. An object that cannot be parsed is left alone.
+ *
+ * <p>After each run, clustercron deletes the job's expired slots and old output. The first run of a day also deletes what
+ * retired jobs have left.
  */
 @NullMarked
 final class Sweep {

@@ -31,6 +31,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A container of a Compose project has the same records under {@code SERVICE.PROJECT.compose.DOMAIN}. Without the label
  * {@code compose}, a service that has the name of a project would also resolve to all containers of that project.
+ *
+ * <p>A name of more than 63 characters is shortened and ends with a digest.
  */
 @NullMarked
 public final class DnsRecords {

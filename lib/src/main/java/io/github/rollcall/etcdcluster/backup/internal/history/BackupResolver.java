@@ -22,6 +22,22 @@ import org.jspecify.annotations.NullMarked;
  *   <li>The latest backup of a history has the highest revision. A history without backups has the one that it was restored from.
  *   <li>No history is chosen while {@link MergedStores} finds a contradiction.
  * </ol>
+ *
+ * <p>A later history of the same group replaces a history. So does another group that was restored from its group's data or
+ * took over its instances, until the history has another backup. {@code latest} is refused in these cases, and in some that
+ * concern earlier releases:
+ *
+ * <ul>
+ *   <li>The group has a history: Another group has replaced that history. A restore in another region counts, because the store
+ *       cannot tell a move from a test.
+ *   <li>The group has a history: After the history's last backup, a cluster started whose group or region is not recorded.
+ *   <li>The group has no history: Several histories have not been replaced, or the group of the only one still exists in this
+ *       region and account.
+ *   <li>The group has no history: That group is in another region or account, and took over from backups or a restore that may
+ *       be from this one.
+ *   <li>Any group: The history has no usable backup: all are suspect, the restored backup was deleted, or the record of the
+ *       restore cannot be read.
+ * </ul>
  */
 @NullMarked
 public final class BackupResolver {
