@@ -16,9 +16,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Refuses a start that would fail or would harm the other members. Changes nothing. Not thread-safe.
  *
- * <p>The checks of etcd's version and of the directories
- * are skipped if there is no etcd on the PATH, for example if etcd runs in a container. They are skipped
- * with a warning if {@code etcd --version} prints no version within 5 seconds.
+ * <p>The checks of etcd's version and of the directories are skipped if there is no etcd on the PATH. They are skipped with a
+ * warning if {@code etcd --version} prints no version within 5 seconds.
  */
 @NullMarked
 final class Preflight {

@@ -16,8 +16,8 @@
  *   <li>An import changes only the keys that it has written: {@code V2Plan}. Tested by {@code V2PlanTest}.
  * </ul>
  *
- * <p>The simulation has two replicas, kill -9, etcd partitions, AWS's request limits and reads that lag by up to 8 seconds. Its
- * largest fleet has 10 classic load balancers and 10 target groups with 1,000 members each, and 10 domain names with 400
+ * <p>The tests' simulation has two replicas, kill -9, etcd partitions, AWS's request limits and reads that lag by up to 8 seconds.
+ * Its largest fleet has 10 classic load balancers and 10 target groups with 1,000 members each, and 10 domain names with 400
  * addresses each.
  */
 package io.github.rollcall.lbmanager;

@@ -34,8 +34,6 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 /**
  * The A and AAAA records of domain names. A zone is changed by one thread at a time, which also submits the edits that wait for
  * the zone. It is thread-safe.
- *
- * <p>In isolated partitions such as {@code us-iso}, use one region in all keys.
  */
 @NullMarked
 final class Route53Api implements DnsApi {
