@@ -39,6 +39,20 @@ class PagesTest {
     }
 
     @Test
+    void theIndexLinksToEveryPage() throws IOException {
+        Path index = ToolRunner.root().resolve(Page.INDEX);
+        List<Path> linked = LINK.matcher(Files.readString(index))
+                .results()
+                .map(link -> index.resolveSibling(link.group(1).replaceFirst("#.*", "")))
+                .toList();
+
+        assertThat(pages())
+                .filteredOn(page -> page.startsWith(index.getParent()) && !page.equals(index))
+                .isNotEmpty()
+                .isSubsetOf(linked);
+    }
+
+    @Test
     void everyPageThatAMessageOrACommentNamesExists() throws IOException {
         Pattern reference = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
         Path readme = ToolRunner.root().resolve("README.md");
