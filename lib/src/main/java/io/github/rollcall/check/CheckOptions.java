@@ -2,6 +2,7 @@ package io.github.rollcall.check;
 
 import io.github.rollcall.check.internal.UnitCheck;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.internal.ToolDefaults;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
@@ -83,7 +84,8 @@ public class CheckOptions extends OptionGroup {
                     option.longestName().matches("--(check-unit|check|json|verbose|log-format)|-q"),
                     option.names()[0] + " cannot be used with --check-unit, which takes all options from the unit");
         }
-        return OptionalInt.of(UnitCheck.of(unit, command.root()).print(isJson()));
+        return OptionalInt.of(
+                UnitCheck.of(unit, new ToolDefaults(command.root())).print(isJson()));
     }
 
     /** The options {@code --check} and {@code --json}, for a command that prints no other JSON. */

@@ -1,14 +1,12 @@
 package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.Durations;
-import io.github.rollcall.tool.internal.UnitDefault;
+import io.github.rollcall.tool.internal.ToolDefaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Compares a unit's {@code TimeoutStopSec=} with the time that its tool may need to leave service. Pure. */
 @NullMarked
@@ -19,7 +17,7 @@ final class StopTimeCheck {
     /** The suggested limit leaves this much time for the process to exit. */
     private static final Duration MARGIN = Duration.ofSeconds(10);
 
-    private final CommandSpec tool;
+    private final ToolDefaults tool;
     private final List<String> words;
 
     /**
@@ -27,7 +25,7 @@ final class StopTimeCheck {
      *
      * @param commandLine the tool's arguments, with the values of the unit's variables
      */
-    StopTimeCheck(CommandSpec tool, String commandLine) {
+    StopTimeCheck(ToolDefaults tool, String commandLine) {
         this.tool = tool;
         this.words = Stream.of(commandLine.split("[\\s=]+"))
                 .takeWhile(word -> !word.equals("--"))
@@ -71,8 +69,8 @@ final class StopTimeCheck {
                     .skip(1)
                     .findFirst()
                     // An empty value leaves no word, so the next option follows.
-                    .flatMap(word -> word.startsWith("--") ? UnitDefault.of(tool, option) : Optional.of(word))
-                    .or(() -> Optional.ofNullable(tool.findOption(option)).map(OptionSpec::defaultValue))
+                    .flatMap(word -> word.startsWith("--") ? tool.ifEmpty(option) : Optional.of(word))
+                    .or(() -> tool.ifAbsent(option))
                     .map(Durations::parse)
                     .orElse(Duration.ZERO);
         } catch (IllegalArgumentException malformed) {

@@ -5,6 +5,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
+import io.github.rollcall.tool.internal.ToolDefaults;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,6 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Implements {@code --check-unit}. It runs the tool's commands of an installed unit with {@code --check}, in a transient unit.
@@ -67,7 +67,7 @@ public final class UnitCheck {
      * @param tool the command that the unit must run
      * @throws RollcallException if the unit cannot be checked
      */
-    public static Report of(String name, CommandSpec tool) {
+    public static Report of(String name, ToolDefaults tool) {
         if (!name.matches("[\\w:.\\\\][\\w:.\\\\@-]*") || name.matches(".*@(\\.service|\\.timer)?")) {
             throw new RollcallException(
                     ExitCode.USAGE,
@@ -90,8 +90,8 @@ public final class UnitCheck {
         return new UnitCheck(SYSTEMD.read(id), shown).check(tool);
     }
 
-    private Report check(CommandSpec spec) {
-        String tool = spec.name();
+    private Report check(ToolDefaults defaults) {
+        String tool = defaults.name();
         List<List<String>> commands = Stream.of("ExecStartPre", "ExecStart")
                 .flatMap(key -> unit.values(key).stream())
                 .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream())
@@ -110,7 +110,7 @@ public final class UnitCheck {
         rows.addAll(new RelatedUnits(SYSTEMD, unit).rows());
         if (!files.isFailed()) {
             commands.forEach(command -> rows.addAll(rowsOf(command)));
-            stopTime(spec).ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
+            stopTime(defaults).ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
         }
         return new Report(rows);
     }
@@ -178,7 +178,7 @@ public final class UnitCheck {
     }
 
     /** systemd and the unit's shell expand the variables, so that the check sees the same values as the tool. */
-    private Optional<Finding> stopTime(CommandSpec tool) {
+    private Optional<Finding> stopTime(ToolDefaults tool) {
         return stopLimit().flatMap(limit -> unit.values("ExecStart").stream()
                 .flatMap(line -> UnitCommand.withEcho(unit, line, tool.name()).stream())
                 .map(echo -> runInCopy(nameOfCopy(), echo, Redirect.DISCARD))

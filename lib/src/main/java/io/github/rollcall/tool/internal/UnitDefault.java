@@ -23,7 +23,7 @@ public final class UnitDefault implements IParameterPreprocessor {
             "etcd-aws-cluster --http", "127.0.0.1:9104");
 
     /** Returns the value that the command's unit gives this option if its variable is not set. */
-    public static Optional<String> of(CommandSpec command, String option) {
+    static Optional<String> of(CommandSpec command, String option) {
         return Optional.ofNullable(VALUES.get(command.qualifiedName() + " " + option));
     }
 

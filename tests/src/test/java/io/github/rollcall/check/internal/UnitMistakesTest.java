@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.tool.internal.ToolDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,7 +168,8 @@ class UnitMistakesTest implements Systemd {
         "lbmanager, --ha, 5,"
     })
     void aShortStopTimeoutIsAWarning(String tool, String arguments, int seconds, String suggested) {
-        StopTimeCheck check = new StopTimeCheck(new CommandLine(InProcess.tool(tool)).getCommandSpec(), arguments);
+        StopTimeCheck check =
+                new StopTimeCheck(new ToolDefaults(new CommandLine(InProcess.tool(tool)).getCommandSpec()), arguments);
 
         assertThat(check.against(Duration.ofSeconds(seconds)).stream())
                 .hasSize(suggested == null ? 0 : 1)
