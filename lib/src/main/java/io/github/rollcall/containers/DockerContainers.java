@@ -29,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -252,6 +253,10 @@ public final class DockerContainers {
         }
         if (root instanceof TimeoutException || root instanceof SocketTimeoutException) {
             return unavailable(where + " did not respond within " + Durations.format(limit), problem);
+        }
+        if (root instanceof GeneralSecurityException) {
+            return unavailable(
+                    where + " cannot be reached: cannot verify its certificate: " + root.getMessage(), problem);
         }
         if (root instanceof JsonProcessingException || !(root instanceof IOException)) {
             return unavailable("the server at " + endpoint.uri() + " is not Docker's API", problem);
