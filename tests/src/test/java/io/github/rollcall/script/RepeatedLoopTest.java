@@ -217,6 +217,25 @@ class RepeatedLoopTest {
         assertThat(api.registered()).hasSize(2);
     }
 
+    @Test
+    void aLoopOverAPairContinuesAfterTheStandbyHasTakenOver() {
+        api.failHealthChecks("i-1");
+        leaveTheSecondOut();
+        api.passHealthChecks("i-1");
+        world.simulation.sleep(Duration.ofMinutes(1));
+
+        assertExit(loop(RepeatedLoopTest::succeed), 0);
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
+    void aLoopThatFailedOnEachHostInTurnIsRefused() {
+        assertExit(loop(id -> failOnTheSecond("i-2")), 1);
+        leaveTheSecondOut();
+
+        assertRefused();
+    }
+
     /** Runs a script whose command fails for the second host, and then runs it with a command that succeeds. */
     private void assertRetiresBoth(BiConsumer<ScriptRegistrations, Consumer<String>> script) {
         assertExit(world.run(rc -> script.accept(rc, RepeatedLoopTest::failOnTheSecond)), 1);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides whether a {@code takeOut} is a step of a roll or retires its member. A run rolls a load balancer once it has put back a member
- * that it took out of that load balancer. If it takes out the same member again, it retires that member. Thread-safe.
+ * that it took out of service there. If it takes out the same member again, it retires that member. Thread-safe.
  */
 @NullMarked
 final class RollDetector {
@@ -21,8 +21,11 @@ final class RollDetector {
     /** Notes a call of {@code putBack}, given the member's stored record. */
     void notePutBack(Deregistration stored) {
         if (life.isObserved() && stored.script().equals(life.id())) {
-            rolledPlaces.add(stored.place());
             rolledMembers.add(stored.key());
+            // A loop that starts with the standby of a pair accepts an outage, even if that standby takes over later.
+            if (stored.wasHealthy()) {
+                rolledPlaces.add(stored.place());
+            }
         }
     }
 
