@@ -26,6 +26,7 @@ final class ShellLine {
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\([^)]*\\)|`[^`]+`");
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*");
     private static final Pattern LEADING_ASSIGNMENTS = Pattern.compile("(?:\\s*+[A-Za-z_]\\w*+=[^\\s;&|<>]*+)++");
+    private static final Pattern USUAL_VARIABLE = Pattern.compile("(?<!\\S)(?:[A-Z_][A-Z0-9_]*+|[a-z]++_proxy)=");
 
     /** Matches the first part of an argument such as {@code Server=db;User=app}. */
     private static final Pattern PROPERTY_BEFORE = Pattern.compile("[=:]\\S*+$");
@@ -239,21 +240,34 @@ final class ShellLine {
             return isCommand && (operator.equals("&&") || (!isValue && !operator.equals("&")));
         }
         // A misspelled or missing program must fail the job instead of becoming an argument.
-        return isCommand || operator.length() == 2 || (!isValue && (operator.equals("|") || next.matches("[.~]?/.*")));
+        return isCommand || operator.length() == 2 || (!isValue && (operator.equals("|") || isPath(next)));
     }
 
     /** Returns true if the separator is followed by {@code NAME=VALUE COMMAND}. */
     private boolean precedesCommandWithVariables(MatchResult separator) {
         Matcher assignments = LEADING_ASSIGNMENTS.matcher(bare).region(separator.end(), bare.length());
-        boolean isInConnectionString = !isSpace(separator.end())
-                && PROPERTY_BEFORE.matcher(bare).region(0, separator.start()).find();
-        if (isInConnectionString || !assignments.lookingAt()) {
+        boolean followsProperty =
+                PROPERTY_BEFORE.matcher(bare).region(0, separator.start()).find();
+        boolean isInWord = !isSpace(separator.end());
+        if ((followsProperty && isInWord) || !assignments.lookingAt()) {
             return false;
         }
         String name = wordAt(assignments.end());
+        boolean mayBeArgument = followsProperty || isInWord || followsOption(separator.start());
+        if (isPath(name)) {
+            return !mayBeArgument || path.hasProgram(name);
+        }
+        // In "report -d ; mode=full export", the last word is a subcommand, although a shell also knows it.
+        if (mayBeArgument && !USUAL_VARIABLE.matcher(assignments.group()).find()) {
+            return false;
+        }
         // With another PATH, only the shell can find the program.
         boolean setsPath = assignments.group().matches("(?s)(.*\\s)?PATH=.*");
         return !name.isEmpty() && (setsPath || startsCommand(name));
+    }
+
+    private static boolean isPath(String word) {
+        return word.matches("[.~]?/.*");
     }
 
     private boolean startsCommand(String word) {
