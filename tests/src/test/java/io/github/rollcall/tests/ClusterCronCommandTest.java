@@ -327,6 +327,22 @@ class ClusterCronCommandTest extends ClusterCronScene {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"-vs, ''", "-vso, dumped"})
+    void theSyslogNeverGetsTheOutputOfTheJob(String options, String passedThrough) throws IOException {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/logger")), "logger is not on this machine");
+        try (NotifySocket syslog = new NotifySocket(folder)) {
+            Run run = withSyslogAt(syslog.path(), shTool("printf dumped; printf dumped >&2", options))
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.out()).isEqualTo(passedThrough);
+            assertThat(run.err()).isEqualTo(passedThrough);
+            await().atMost(LONG).until(() -> String.join("\n", syslog.said()).contains("clustercron: ended"));
+            assertThat(syslog.said()).noneMatch(line -> line.contains("dumped"));
+        }
+    }
+
     @Test
     void anErrorGoesToTheSyslogAndToStderrWhereThereIsNone() throws IOException {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/logger")), "logger is not on this machine");
