@@ -76,7 +76,7 @@ record DataDirectory(
                 ? RollcallException.withRemedy(
                         ExitCode.CONFIG,
                         failure.getMessage() + " for the user " + user(),
-                        "run the tool as etcd's user or as root; for the image, use docker run --user",
+                        "run the tool as etcd's user or as root; for the image, use docker run --user with a numeric ID",
                         cause)
                 : failure;
     }

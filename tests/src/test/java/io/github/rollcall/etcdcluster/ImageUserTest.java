@@ -2,14 +2,20 @@ package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcd.EtcdUrls;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Checks what {@code docs/migrating.md} tells the users of the original images. The tool runs without a container here. */
 class ImageUserTest {
@@ -30,7 +36,44 @@ class ImageUserTest {
             assertThat(run.exit()).as("%s", run).isEqualTo(78);
             assertThat(run.err())
                     .contains("cannot read the data directory: " + node.dataDir + "/member/wal: permission denied")
-                    .contains("UID " + user, "as etcd's user", "docker run --user");
+                    .contains("UID " + user, "as etcd's user", "docker run --user with a numeric ID");
+        }
+    }
+
+    /** This needs a process, because picocli reads the real environment. {@code ETCD_PEER_SCHEME} shows that it does. */
+    @ParameterizedTest
+    @CsvSource({"--listen=any, 2379, 2380, null", "--client-port=4002 --peer-port=7002 --asg=etcd, 4002, 7002, etcd"})
+    void monsantosVariablesAreIgnoredAndOptionsReplaceThem(String options, int client, int peer, String group) {
+        ToolRunner.Run run = ToolRunner.command(System.getProperty("java.home") + "/bin/java")
+                .args("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"))
+                .args(OptionsPrinter.class.getName())
+                .args(options.split(" "))
+                .env("ETCD_CLIENT_PORT", "4001")
+                .env("ETCD_SERVER_PORT", "7001")
+                .env("ASG_BY_TAG", "1")
+                .env("ETCD_PEER_SCHEME", "https")
+                .run();
+
+        assertThat(run.out().lines())
+                .as("%s", run)
+                .containsExactly(new EtcdUrls("http", client, "https", peer).toString(), group);
+    }
+
+    /** Prints the effective settings. The real tool would use etcd's default ports, which may be taken. */
+    @Command(name = "options-printer")
+    static final class OptionsPrinter extends Tool {
+        @Mixin
+        private final ClusterOptions options = new ClusterOptions();
+
+        public static void main(String... args) {
+            Tool.main(new OptionsPrinter(), args);
+        }
+
+        @Override
+        public Integer call() {
+            System.out.println(options.urls());
+            System.out.println(options.group());
+            return 0;
         }
     }
 
