@@ -80,8 +80,17 @@ class PagesTest {
                 files.forEach(file -> sources.add(file.getFileName().toString()));
             }
         }
+        StringBuilder text =
+                new StringBuilder(Files.readString(ToolRunner.root().resolve("docs/architecture.md")));
+        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
+            for (Path file :
+                    files.filter(path -> path.endsWith("package-info.java")).toList()) {
+                text.append(Files.readString(file).replaceAll("\\{@code\\s+([^}]+)}", "`$1`"));
+            }
+        }
+        assertThat(text).contains("Safety rules, with");
         List<String> named = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)[`.]")
-                .matcher(Files.readString(ToolRunner.root().resolve("docs/architecture.md")))
+                .matcher(text)
                 .results()
                 .map(name -> name.group(1) + ".java")
                 .toList();
