@@ -45,7 +45,7 @@ class WebGroupGuideTest extends GuideScene {
             assertThat(journal(instance)).contains("tg/web: deregistered").doesNotContain("Failed with result");
         }
 
-        Instance interrupted = instances.get(0);
+        Instance interrupted = instances.get(1);
         interrupted.metadata().spotNotice("terminate", Instant.now().plusSeconds(120));
         interrupted
                 .guest()
@@ -55,7 +55,8 @@ class WebGroupGuideTest extends GuideScene {
         guide.run(workstation, "uniq -c");
         assertKillLosesNothing(interrupted, statuses);
 
-        Instance last = instances.get(1);
+        // The last serving host comes first in the loop, as it does in a second run after a failure.
+        Instance last = instances.get(0);
         List<String> untouched = nginxProcesses(List.of(last));
         interrupted.guest().sh("echo mistake >> /etc/nginx/nginx.conf");
         fleet.balancer().deregistrationDelay(Duration.ZERO);
