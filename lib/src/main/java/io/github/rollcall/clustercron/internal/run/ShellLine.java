@@ -31,6 +31,9 @@ final class ShellLine {
     /** Matches the first part of an argument such as {@code Server=db;User=app}. */
     private static final Pattern PROPERTY_BEFORE = Pattern.compile("[=:]\\S*+$");
 
+    /** awk's field separator can be followed by assignments and a file, which may happen to be executable. */
+    private static final Pattern AWK_SEPARATOR_BEFORE = Pattern.compile("awk\\s(?:.*\\s)?-F\\s*+$");
+
     /** A shell would interpret this text, but it can also be an argument. */
     private static final Pattern DOUBTFUL =
             Pattern.compile("&&|[;|<>]|(?<!\\S)[&#](?!\\S)|(?<!\\S)~/|\\$\\{?[A-Za-z_]\\w*}?");
@@ -249,7 +252,9 @@ final class ShellLine {
         boolean followsProperty =
                 PROPERTY_BEFORE.matcher(bare).region(0, separator.start()).find();
         boolean isInWord = !isSpace(separator.end());
-        if ((followsProperty && isInWord) || !assignments.lookingAt()) {
+        boolean belongsToAwk =
+                AWK_SEPARATOR_BEFORE.matcher(bare).region(0, separator.start()).find();
+        if (belongsToAwk || (followsProperty && isInWord) || !assignments.lookingAt()) {
             return false;
         }
         String name = wordAt(assignments.end());

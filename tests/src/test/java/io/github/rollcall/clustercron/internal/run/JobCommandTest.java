@@ -146,6 +146,7 @@ class JobCommandTest {
                 "report --separator | table=users sync",
                 "report DSN=db; UID=app /data/report.csv",
                 "awk -F ; OFS=, /etc/passwd",
+                "awk -f sum.awk -F ; OFS=, /bin/sh",
                 "dump; NAME=x no-such-upload",
                 "query size>10",
                 "query --min > 5",
