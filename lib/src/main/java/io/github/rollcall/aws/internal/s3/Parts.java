@@ -21,8 +21,11 @@ final class Parts {
     private static final long MIN_PART_BYTES = 32L << 20;
     private static final int MAX_PARTS = 8;
 
-    /** A part that is slower than this many bytes per second is abandoned and retried. All parts share one network link. */
-    private static final long MIN_RATE = 128 * 1024;
+    /** A transfer that is slower than this many bytes per second is abandoned and retried. */
+    private static final long MIN_RATE = 256 * 1024;
+
+    /** All parts share one network link. If there are more parts than this, each gets proportionally more time. */
+    private static final int PARTS_AT_MIN_RATE = 4;
 
     private Parts() {}
 
@@ -30,9 +33,13 @@ final class Parts {
         return content.split(Math.max(MIN_PART_BYTES, (content.length() + MAX_PARTS - 1) / MAX_PARTS));
     }
 
-    static AwsRequestOverrideConfiguration timeout(FileRange content) {
+    /** Returns the timeout for one of this many concurrent requests. */
+    static AwsRequestOverrideConfiguration timeout(FileRange content, int concurrent) {
+        Duration timeout = Duration.ofSeconds(60 + content.length() / MIN_RATE)
+                .multipliedBy(Math.max(concurrent, PARTS_AT_MIN_RATE))
+                .dividedBy(PARTS_AT_MIN_RATE);
         return AwsRequestOverrideConfiguration.builder()
-                .apiCallAttemptTimeout(Duration.ofSeconds(60 + content.length() / MIN_RATE))
+                .apiCallAttemptTimeout(timeout)
                 .build();
     }
 

@@ -39,7 +39,7 @@ final class S3Download {
                     .bucket(bucket)
                     .key(key)
                     .range(parts.size() == 1 ? null : "bytes=" + offset + "-" + (offset + part.length() - 1))
-                    .overrideConfiguration(Parts.timeout(part))
+                    .overrideConfiguration(Parts.timeout(part, parts.size()))
                     .build();
             PartProgress progress = new PartProgress(counter);
             return s3.getObject(request, (response, body) -> receive(response, body, part, progress));

@@ -47,7 +47,7 @@ final class S3Upload {
             return new Body(RequestBody.fromString(text), encode(crc), null);
         }
 
-        static Body of(FileRange content, LongConsumer counter) {
+        static Body of(FileRange content, int concurrent, LongConsumer counter) {
             PartProgress progress = new PartProgress(counter);
             CRC32 crc = new CRC32();
             try {
@@ -58,7 +58,7 @@ final class S3Upload {
             return new Body(
                     RequestBody.fromContentProvider(() -> content.open(progress), content.length(), BINARY),
                     encode(crc),
-                    Parts.timeout(content));
+                    Parts.timeout(content, concurrent));
         }
 
         private static String encode(CRC32 crc) {
@@ -95,17 +95,17 @@ final class S3Upload {
     String file(FileRange content, Map<String, String> metadata, LongConsumer counter) {
         List<FileRange> parts = Parts.of(content);
         if (parts.size() <= 1) {
-            return put(Body.of(content, counter), request -> request.metadata(metadata));
+            return put(Body.of(content, 1, counter), request -> request.metadata(metadata));
         }
         String uploadId = begin(metadata);
         try {
-            List<CompletedPart> sent =
-                    Parts.concurrently(parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i), counter)));
+            List<CompletedPart> sent = Parts.concurrently(
+                    parts.size(), i -> part(uploadId, i + 1, Body.of(parts.get(i), parts.size(), counter)));
             String etag = s3.completeMultipartUpload(request -> request.bucket(bucket)
                             .key(key)
                             .uploadId(uploadId)
                             .multipartUpload(upload -> upload.parts(sent))
-                            .overrideConfiguration(Parts.timeout(content)))
+                            .overrideConfiguration(Parts.timeout(content, 1)))
                     .eTag();
             return S3Errors.required(etag, "ETag");
         } catch (RuntimeException e) {
