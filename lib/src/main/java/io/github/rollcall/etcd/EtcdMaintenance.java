@@ -81,6 +81,7 @@ public final class EtcdMaintenance implements AutoCloseable {
     private final Duration timeout;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
     private final AtomicInteger runningSnapshots = new AtomicInteger();
+    private final SnapshotBuffers buffers = new SnapshotBuffers();
     private final Supplier<EtcdEndpoints> connector;
     private final EtcdEndpoints endpoint;
 
@@ -96,8 +97,7 @@ public final class EtcdMaintenance implements AutoCloseable {
         this.timeout = timeout;
         PemFiles tls = new PemFiles(options.trust(), options.certificate(), options.key());
         PasswordAuthentication login = options.login();
-        this.connector =
-                () -> new EtcdEndpoints(List.of(member), tls, login, threads, timeout, false, SnapshotBuffers::useFor);
+        this.connector = () -> new EtcdEndpoints(List.of(member), tls, login, threads, timeout, false, buffers::useFor);
         this.endpoint = connector.get();
     }
 
@@ -188,7 +188,7 @@ public final class EtcdMaintenance implements AutoCloseable {
                 endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
         runningSnapshots.incrementAndGet();
         try {
-            SnapshotPipe.transfer(call, out);
+            SnapshotPipe.transfer(call, out, buffers::leaveHeap);
         } catch (StatusRuntimeException e) {
             throw failure(e, Duration.ofNanos(System.nanoTime() - start));
         } finally {

@@ -5,7 +5,6 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.PreferHeapByteBufAllocator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,10 +16,25 @@ final class SnapshotBuffers extends AbstractByteBufAllocator {
     /** Netty's decoders replace a buffer that cannot grow. Without a limit, they grow it to several MiB of bytes that were already read. */
     private static final int GROWTH_LIMIT = 128 * 1024;
 
-    private SnapshotBuffers() {}
+    private volatile boolean usesHeap = true;
 
-    static void useFor(NettyChannelBuilder channel) {
-        channel.withOption(ChannelOption.ALLOCATOR, new PreferHeapByteBufAllocator(new SnapshotBuffers()));
+    void useFor(NettyChannelBuilder channel) {
+        channel.withOption(ChannelOption.ALLOCATOR, this);
+    }
+
+    /** Uses direct memory from now on, because a small heap cannot hold the bytes that arrive while a writer stalls. */
+    void leaveHeap() {
+        usesHeap = false;
+    }
+
+    @Override
+    public ByteBuf buffer(int initialCapacity) {
+        return usesHeap ? heapBuffer(initialCapacity) : directBuffer(initialCapacity);
+    }
+
+    @Override
+    public ByteBuf ioBuffer(int initialCapacity) {
+        return buffer(initialCapacity);
     }
 
     @Override

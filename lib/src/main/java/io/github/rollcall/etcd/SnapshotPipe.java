@@ -10,23 +10,33 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Passes a snapshot from the network thread to the thread that writes it, in a few blocks that are reused.
  *
  * <p>If the writer is slow, the network thread waits, and the unread bytes stay in the kernel. gRPC's own flow control would keep up to
- * 8 MiB of them in buffers of several times that size.
+ * 8 MiB of them in buffers of several times that size. A waiting thread cannot respond to etcd's keep-alive pings, however. If the
+ * writer stalls, the rest of the transfer therefore uses flow control.
  */
 @NullMarked
 final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     private static final int BLOCKS = 4;
     private static final int BLOCK_BYTES = 256 * 1024;
+    private static final long STALL_MILLIS = 1000;
 
-    /** In both queues, a block without capacity means that the other thread has finished. */
+    private final ClientCall<?, ?> call;
+    private final Runnable onStall;
+
+    /**
+     * In both queues, a block without capacity means that the other thread has finished. In this queue, any other empty block means that
+     * the writer has to request the next chunk.
+     */
     private final BlockingQueue<ByteBuffer> filled = new LinkedBlockingQueue<>();
 
     private final BlockingQueue<ByteBuffer> free = new LinkedBlockingQueue<>();
@@ -34,9 +44,13 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     /** Only the listener's methods use this block. */
     private ByteBuffer filling = ByteBuffer.allocate(BLOCK_BYTES);
 
+    private boolean hasStalled;
+
     private volatile Status status = Status.UNKNOWN;
 
-    private SnapshotPipe() {
+    private SnapshotPipe(ClientCall<?, ?> call, Runnable onStall) {
+        this.call = call;
+        this.onStall = onStall;
         for (int i = 1; i < BLOCKS; i++) {
             free.add(ByteBuffer.allocate(BLOCK_BYTES));
         }
@@ -46,13 +60,15 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
      * Makes the call, and writes the snapshot on this thread.
      *
      * @param call a new call with a direct executor
+     * @param onStall runs before unread bytes begin to collect in the buffers of the connection
      * @throws io.grpc.StatusRuntimeException if the call fails or the thread is interrupted
      */
-    static void transfer(ClientCall<SnapshotRequest, SnapshotResponse> call, OutputStream out) throws IOException {
-        SnapshotPipe pipe = new SnapshotPipe();
+    static void transfer(ClientCall<SnapshotRequest, SnapshotResponse> call, OutputStream out, Runnable onStall)
+            throws IOException {
+        SnapshotPipe pipe = new SnapshotPipe(call, onStall);
         try {
             call.start(pipe, new Metadata());
-            call.request(Integer.MAX_VALUE);
+            call.request(1);
             call.sendMessage(SnapshotRequest.getDefaultInstance());
             call.halfClose();
             pipe.drainTo(out);
@@ -72,9 +88,15 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
 
     /** The digest follows the chunk that reports no remaining bytes, so this reads to the end of the stream. */
     private void drainTo(OutputStream out) throws IOException {
-        for (ByteBuffer block = take(filled); block.capacity() > 0; block = take(filled)) {
-            out.write(block.array(), 0, block.position());
-            free.add(block.clear());
+        for (ByteBuffer block = takeFilled(); block.capacity() > 0; block = takeFilled()) {
+            if (block.position() == 0) {
+                requestChunk();
+            } else {
+                out.write(block.array(), block.arrayOffset(), block.position());
+                if (free.size() < BLOCKS) {
+                    free.add(block.clear());
+                }
+            }
         }
         if (!status.isOk()) {
             throw status.asRuntimeException();
@@ -84,15 +106,25 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     @Override
     public void onMessage(SnapshotResponse chunk) {
         ByteString rest = chunk.getBlob();
+        boolean isWriterBehind = false;
         while (!rest.isEmpty() && filling.capacity() > 0) {
             int count = Math.min(rest.size(), filling.remaining());
             rest.substring(0, count).copyTo(filling);
             rest = rest.substring(count);
             if (!filling.hasRemaining()) {
-                ByteBuffer next = take(free);
+                Optional<ByteBuffer> reused = pollFree();
+                isWriterBehind |= reused.isEmpty();
+                ByteBuffer next = reused.orElseGet(() -> ByteBuffer.allocate(BLOCK_BYTES));
                 filled.add(filling);
                 filling = next;
             }
+        }
+        if (isWriterBehind) {
+            hasStalled = true;
+            onStall.run();
+            filled.add(ByteBuffer.allocate(1));
+        } else {
+            requestChunk();
         }
     }
 
@@ -105,12 +137,35 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
         filled.add(ByteBuffer.allocate(0));
     }
 
-    private static ByteBuffer take(BlockingQueue<ByteBuffer> blocks) {
+    private void requestChunk() {
         try {
-            return blocks.take();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw Status.CANCELLED.withDescription("interrupted").withCause(e).asRuntimeException();
+            call.request(1);
+        } catch (RejectedExecutionException e) {
+            throw Status.UNAVAILABLE
+                    .withDescription("the connection was closed")
+                    .withCause(e)
+                    .asRuntimeException();
         }
+    }
+
+    private Optional<ByteBuffer> pollFree() {
+        try {
+            return Optional.ofNullable(free.poll(hasStalled ? 0 : STALL_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private ByteBuffer takeFilled() {
+        try {
+            return filled.take();
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static RuntimeException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return Status.CANCELLED.withDescription("interrupted").withCause(cause).asRuntimeException();
     }
 }

@@ -12,7 +12,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -70,11 +69,30 @@ class SnapshotTransferTest {
         }
     }
 
+    @Test
+    void keepAlivePingsAreAnsweredWhileTheWriterStalls() throws IOException {
+        try (EtcdServer pinging = EtcdServer.start("--grpc-keepalive-interval=1s", "--grpc-keepalive-timeout=8s");
+                EtcdMaintenance member = new EtcdMaintenance(new EtcdOptions(), pinging.url(), Duration.ofMinutes(1))) {
+            for (int i = 0; i < 12; i++) {
+                pinging.put("key" + i, "x".repeat(1_000_000));
+            }
+            SnapshotDigest digest = new SnapshotDigest();
+
+            member.snapshot(stalling(digest, () -> pause(Duration.ofSeconds(10))));
+
+            assertThat(digest.verified()).isPresent();
+        }
+    }
+
+    private static void pause(Duration time) {
+        await().pollDelay(time).forever().until(() -> true);
+    }
+
     private EtcdMaintenance connect() {
         return new EtcdMaintenance(new EtcdOptions(), etcd.url(), Duration.ofMinutes(1));
     }
 
-    /** Before the first write, the stream waits until a network thread is blocked, and runs the action. */
+    /** Before the first write, the stream lets the buffers fill, and runs the action. */
     private static OutputStream stalling(OutputStream target, Runnable action) {
         return new FilterOutputStream(target) {
             private boolean hasStalled;
@@ -83,9 +101,7 @@ class SnapshotTransferTest {
             public void write(byte[] bytes, int offset, int length) throws IOException {
                 if (!hasStalled) {
                     hasStalled = true;
-                    await().until(() -> Thread.getAllStackTraces().values().stream()
-                            .flatMap(Stream::of)
-                            .anyMatch(frame -> frame.toString().contains("SnapshotPipe.onMessage")));
+                    pause(Duration.ofSeconds(2));
                     action.run();
                 }
                 target.write(bytes, offset, length);

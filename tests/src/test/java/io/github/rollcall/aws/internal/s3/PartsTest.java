@@ -30,7 +30,9 @@ class PartsTest {
     private static Duration timeoutOfFirstPart(long mebibytes) throws IOException {
         try (FileChannel file = FileChannel.open(Path.of("/dev/zero"))) {
             List<FileRange> parts = Parts.of(new FileRange(file, 0, mebibytes << 20));
-            return Parts.timeout(parts.get(0), parts.size()).apiCallAttemptTimeout().orElseThrow();
+            return Parts.timeout(parts.get(0), parts.size())
+                    .apiCallAttemptTimeout()
+                    .orElseThrow();
         }
     }
 }
