@@ -81,7 +81,8 @@ public final class EtcdMaintenance implements AutoCloseable {
     private final Duration timeout;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
     private final AtomicInteger runningSnapshots = new AtomicInteger();
-    private final SnapshotBuffers buffers = new SnapshotBuffers();
+    private final SnapshotBuffers buffers =
+            new SnapshotBuffers(Runtime.getRuntime().maxMemory());
     private final Supplier<EtcdEndpoints> connector;
     private final EtcdEndpoints endpoint;
 
@@ -188,7 +189,7 @@ public final class EtcdMaintenance implements AutoCloseable {
                 endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
         runningSnapshots.incrementAndGet();
         try {
-            SnapshotPipe.transfer(call, out, buffers::leaveHeap);
+            SnapshotPipe.transfer(call, out, buffers);
         } catch (StatusRuntimeException e) {
             throw failure(e, Duration.ofNanos(System.nanoTime() - start));
         } finally {

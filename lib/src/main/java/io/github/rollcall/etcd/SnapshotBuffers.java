@@ -16,7 +16,21 @@ final class SnapshotBuffers extends AbstractByteBufAllocator {
     /** Netty's decoders replace a buffer that cannot grow. Without a limit, they grow it to several MiB of bytes that were already read. */
     private static final int GROWTH_LIMIT = 128 * 1024;
 
-    private volatile boolean usesHeap = true;
+    /** A heap below this size has no room for the buffers. */
+    private static final long SMALL_HEAP_BYTES = 24L << 20;
+
+    private final boolean isHeapSmall;
+    private volatile boolean usesHeap;
+
+    SnapshotBuffers(long maxHeapBytes) {
+        isHeapSmall = maxHeapBytes < SMALL_HEAP_BYTES;
+        usesHeap = !isHeapSmall;
+    }
+
+    /** Returns the size of the blocks that are passed to the writer. */
+    int blockBytes() {
+        return (isHeapSmall ? 32 : 256) * 1024;
+    }
 
     void useFor(NettyChannelBuilder channel) {
         channel.withOption(ChannelOption.ALLOCATOR, this);

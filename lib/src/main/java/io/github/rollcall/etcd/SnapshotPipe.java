@@ -27,11 +27,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     private static final int BLOCKS = 4;
-    private static final int BLOCK_BYTES = 256 * 1024;
     private static final long STALL_MILLIS = 1000;
 
     private final ClientCall<?, ?> call;
-    private final Runnable onStall;
+    private final SnapshotBuffers buffers;
 
     /**
      * In both queues, a block without capacity means that the other thread has finished. In this queue, any other empty block means that
@@ -42,17 +41,18 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     private final BlockingQueue<ByteBuffer> free = new LinkedBlockingQueue<>();
 
     /** Only the listener's methods use this block. */
-    private ByteBuffer filling = ByteBuffer.allocate(BLOCK_BYTES);
+    private ByteBuffer filling;
 
     private boolean hasStalled;
 
     private volatile Status status = Status.UNKNOWN;
 
-    private SnapshotPipe(ClientCall<?, ?> call, Runnable onStall) {
+    private SnapshotPipe(ClientCall<?, ?> call, SnapshotBuffers buffers) {
         this.call = call;
-        this.onStall = onStall;
+        this.buffers = buffers;
+        filling = ByteBuffer.allocate(buffers.blockBytes());
         for (int i = 1; i < BLOCKS; i++) {
-            free.add(ByteBuffer.allocate(BLOCK_BYTES));
+            free.add(ByteBuffer.allocate(buffers.blockBytes()));
         }
     }
 
@@ -60,12 +60,12 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
      * Makes the call, and writes the snapshot on this thread.
      *
      * @param call a new call with a direct executor
-     * @param onStall runs before unread bytes begin to collect in the buffers of the connection
+     * @param buffers the buffers of the call's connection
      * @throws io.grpc.StatusRuntimeException if the call fails or the thread is interrupted
      */
-    static void transfer(ClientCall<SnapshotRequest, SnapshotResponse> call, OutputStream out, Runnable onStall)
+    static void transfer(ClientCall<SnapshotRequest, SnapshotResponse> call, OutputStream out, SnapshotBuffers buffers)
             throws IOException {
-        SnapshotPipe pipe = new SnapshotPipe(call, onStall);
+        SnapshotPipe pipe = new SnapshotPipe(call, buffers);
         try {
             call.start(pipe, new Metadata());
             call.request(1);
@@ -114,14 +114,14 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
             if (!filling.hasRemaining()) {
                 Optional<ByteBuffer> reused = pollFree();
                 isWriterBehind |= reused.isEmpty();
-                ByteBuffer next = reused.orElseGet(() -> ByteBuffer.allocate(BLOCK_BYTES));
+                ByteBuffer next = reused.orElseGet(() -> ByteBuffer.allocate(buffers.blockBytes()));
                 filled.add(filling);
                 filling = next;
             }
         }
         if (isWriterBehind) {
             hasStalled = true;
-            onStall.run();
+            buffers.leaveHeap();
             filled.add(ByteBuffer.allocate(1));
         } else {
             requestChunk();
