@@ -130,6 +130,13 @@
       <version>0.27.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- docker-java's transport API has these annotations. Without them, javac warns when NewCodeTest checks a transport. -->
+    <dependency>
+      <groupId>org.immutables</groupId>
+      <artifactId>value-annotations</artifactId>
+      <version>2.12.2</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Used by the library, which leaves them to the scripts. -->
     <dependency>
       <groupId>org.ow2.asm</groupId>

@@ -17,6 +17,7 @@ class FileErrorsTest {
     }
 
     @Test
+    @SuppressWarnings("StreamResourceLeak") // Opening the stream fails.
     void theReasonNamesTheCause(@TempDir Path folder) throws IOException {
         Path file = Files.createFile(folder.resolve("file"));
 
