@@ -1,5 +1,6 @@
 package io.github.rollcall.aws;
 
+import io.github.rollcall.tool.internal.HeapLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,7 +30,7 @@ final class BulkHttpClient implements SdkHttpClient {
     }
 
     static SdkHttpClient create(UrlConnectionFactory connections) {
-        return new BulkHttpClient(connections);
+        return HeapLimit.OWN.isSmall() ? UrlConnectionHttpClient.create(connections) : new BulkHttpClient(connections);
     }
 
     @Override

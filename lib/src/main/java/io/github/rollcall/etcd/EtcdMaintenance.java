@@ -22,6 +22,7 @@ import io.github.rollcall.etcd.internal.AlarmNames;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.HeapLimit;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
@@ -81,8 +82,7 @@ public final class EtcdMaintenance implements AutoCloseable {
     private final Duration timeout;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
     private final AtomicInteger runningSnapshots = new AtomicInteger();
-    private final SnapshotBuffers buffers =
-            new SnapshotBuffers(Runtime.getRuntime().maxMemory());
+    private final SnapshotBuffers buffers = new SnapshotBuffers(HeapLimit.OWN);
     private final Supplier<EtcdEndpoints> connector;
     private final EtcdEndpoints endpoint;
 

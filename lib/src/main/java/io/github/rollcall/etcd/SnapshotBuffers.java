@@ -1,5 +1,6 @@
 package io.github.rollcall.etcd;
 
+import io.github.rollcall.tool.internal.HeapLimit;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -16,14 +17,11 @@ final class SnapshotBuffers extends AbstractByteBufAllocator {
     /** Netty's decoders replace a buffer that cannot grow. Without a limit, they grow it to several MiB of bytes that were already read. */
     private static final int GROWTH_LIMIT = 128 * 1024;
 
-    /** A heap below this size has no room for the buffers. */
-    private static final long SMALL_HEAP_BYTES = 24L << 20;
-
     private final boolean isHeapSmall;
     private volatile boolean usesHeap;
 
-    SnapshotBuffers(long maxHeapBytes) {
-        isHeapSmall = maxHeapBytes < SMALL_HEAP_BYTES;
+    SnapshotBuffers(HeapLimit heap) {
+        isHeapSmall = heap.isSmall();
         usesHeap = !isHeapSmall;
     }
 

@@ -2,6 +2,7 @@ package io.github.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.tool.internal.HeapLimit;
 import io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.Test;
 
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotBuffersTest {
     @Test
     void aSmallHeapHoldsOnlySmallBlocks() {
-        SnapshotBuffers buffers = new SnapshotBuffers(12L << 20);
+        SnapshotBuffers buffers = new SnapshotBuffers(new HeapLimit(12L << 20));
 
         assertThat(isDirect(buffers)).isTrue();
         assertThat(buffers.blockBytes()).isLessThanOrEqualTo(32 * 1024);
@@ -17,7 +18,7 @@ class SnapshotBuffersTest {
 
     @Test
     void theDefaultHeapIsUsedUntilTheWriterStalls() {
-        SnapshotBuffers buffers = new SnapshotBuffers(64L << 20);
+        SnapshotBuffers buffers = new SnapshotBuffers(new HeapLimit(64L << 20));
         assertThat(isDirect(buffers)).isFalse();
 
         buffers.leaveHeap();

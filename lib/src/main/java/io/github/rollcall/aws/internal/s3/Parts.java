@@ -3,6 +3,7 @@ package io.github.rollcall.aws.internal.s3;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.HeapLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +44,14 @@ final class Parts {
                 .build();
     }
 
+    /** Returns how many parts run at a time. Each has its own buffers. */
+    static int connections(HeapLimit heap) {
+        return heap.isSmall() ? MAX_PARTS / 2 : MAX_PARTS;
+    }
+
     /** Runs the task for each index below the count, and returns the results in that order. */
     static <T> List<T> concurrently(int count, IntFunction<T> task) {
-        ExecutorService pool = Executors.newFixedThreadPool(MAX_PARTS, new DaemonThreads("s3"));
+        ExecutorService pool = Executors.newFixedThreadPool(connections(HeapLimit.OWN), new DaemonThreads("s3"));
         try {
             List<Future<T>> futures = IntStream.range(0, count)
                     .mapToObj(i -> pool.submit(() -> task.apply(i)))

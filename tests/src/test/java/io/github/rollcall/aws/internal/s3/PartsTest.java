@@ -2,6 +2,7 @@ package io.github.rollcall.aws.internal.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.tool.internal.HeapLimit;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how long one attempt to transfer a part may take. */
+/** Tests how many parts run at a time, and how long one attempt to transfer a part may take. */
 class PartsTest {
     @ParameterizedTest
     @CsvSource({"1, 64", "32, 188", "128, 188"})
@@ -25,6 +26,12 @@ class PartsTest {
         Duration needed = Duration.ofSeconds(mebibytes * 1024 / kibibytesPerSecond);
 
         assertThat(timeoutOfFirstPart(mebibytes)).isGreaterThan(needed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, 4", "64, 8"})
+    void aSmallHeapUsesFewerConnections(long mebibytes, int connections) {
+        assertThat(Parts.connections(new HeapLimit(mebibytes << 20))).isEqualTo(connections);
     }
 
     private static Duration timeoutOfFirstPart(long mebibytes) throws IOException {
