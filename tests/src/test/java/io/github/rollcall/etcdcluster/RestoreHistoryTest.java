@@ -274,7 +274,7 @@ class RestoreHistoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_3_0, 1", "V0_4_0, 2"})
+    @CsvSource({"V0_3_0, 1", "V0_4_0, 2", "V0_7_0, 2"})
     void earlierReleasesRestoreNewBackups(Release version, int records) {
         ToolRunner release = version.tool("EtcdAwsCluster");
         lab.writeAndBackUp("/data/a");
