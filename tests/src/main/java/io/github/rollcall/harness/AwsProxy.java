@@ -58,10 +58,10 @@ public final class AwsProxy implements AutoCloseable {
                 .disableOptimizeXmlFactoriesLoading(true));
         server.start();
         server.stubFor(any(anyUrl()).atPriority(10).willReturn(aResponse().proxiedFrom(aws.toString())));
-        // moto has no such filters, and no instance with other addresses than it can be asked for by id.
+        // moto has no filter for IPv6 addresses, and its instances have none. MotoProcess adds the filter for IPv4.
         server.stubFor(any(anyUrl())
                 .atPriority(9)
-                .withRequestBody(containing("network-interface."))
+                .withRequestBody(containing("network-interface.ipv6-addresses."))
                 .willReturn(aResponse()
                         .withBody("<DescribeInstancesResponse><reservationSet/></DescribeInstancesResponse>")));
     }

@@ -15,9 +15,12 @@ final class MotoProcess {
             import ctypes, gc, logging, os, sys
             from moto import backends, server, settings
             from moto.core import utils
+            from moto.ec2.utils import filter_dict_attribute_mapping
             from moto.moto_api._internal import mock_random
             from moto.moto_server.werkzeug_app import create_backend_app
 
+            # moto lacks this filter, with which etcd-aws-cluster finds an instance that has just been launched.
+            filter_dict_attribute_mapping["network-interface.addresses.private-ip-address"] = "private_ip"
             # A third of each request would be to log it, and to list the modules that there are.
             logging.getLogger("werkzeug").setLevel(logging.ERROR)
             modules = list(backends.list_of_moto_modules())
