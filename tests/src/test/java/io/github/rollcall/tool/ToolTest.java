@@ -39,7 +39,7 @@ class ToolTest {
                 case "no-memory" -> {
                     System.setErr(new PrintStream(System.err) {
                         @Override
-                        public void print(Object line) {
+                        public void print(String line) {
                             throw new OutOfMemoryError("Java heap space");
                         }
                     });
