@@ -31,8 +31,9 @@ final class ShellLine {
     /** Matches the first part of an argument such as {@code Server=db;User=app}. */
     private static final Pattern PROPERTY_BEFORE = Pattern.compile("[=:]\\S*+$");
 
-    /** awk's field separator can be followed by assignments and a file, which may happen to be executable. */
-    private static final Pattern AWK_SEPARATOR_BEFORE = Pattern.compile("awk\\s(?:.*\\s)?-F\\s*+$");
+    /** After this text, an operator can be the value of an option ({@code -d ;}) or the end of a value ({@code env DSN=a;}). */
+    private static final Pattern OPEN_VALUE_BEFORE =
+            Pattern.compile("\\s(?:-\\w|-[^\\s=]++(?:=|\\s++)|[A-Za-z_]\\w*+=\\S*+)$");
 
     /** A shell would interpret this text, but it can also be an argument. */
     private static final Pattern DOUBTFUL =
@@ -252,9 +253,9 @@ final class ShellLine {
         boolean followsProperty =
                 PROPERTY_BEFORE.matcher(bare).region(0, separator.start()).find();
         boolean isInWord = !isSpace(separator.end());
-        boolean belongsToAwk =
-                AWK_SEPARATOR_BEFORE.matcher(bare).region(0, separator.start()).find();
-        if (belongsToAwk || (followsProperty && isInWord) || !assignments.lookingAt()) {
+        boolean mayEndValue =
+                OPEN_VALUE_BEFORE.matcher(bare).region(0, separator.start()).find();
+        if (mayEndValue || (followsProperty && isInWord) || !assignments.lookingAt()) {
             return false;
         }
         String name = wordAt(assignments.end());
@@ -262,7 +263,7 @@ final class ShellLine {
         if (isPath(name)) {
             return !mayBeArgument || path.hasProgram(name);
         }
-        // In "report -d ; mode=full export", the last word is a subcommand, although a shell also knows it.
+        // In "report db;user=app export", the last word is a subcommand, although a shell also knows it.
         if (mayBeArgument && !USUAL_VARIABLE.matcher(assignments.group()).find()) {
             return false;
         }
