@@ -39,8 +39,12 @@ class UpgradeBootTest extends GuideScene {
         assertRuns(guest, ToolRunner.version());
         guest.sh("test -s " + WebScene.EXCLUSION);
 
+        String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
+        guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
+        guide.save(guest, "[Service]", dropIns + "/override.conf");
         assertThat(guide.run(guest, "sh /run/old.sh")).contains("\nelb-presence " + LAST);
         assertRuns(guest, LAST.toString());
+        assertThat(guest.sh("xargs -0 < /proc/" + mainPid(guest) + "/cmdline")).contains("--drain-timeout 45s");
         assertThat(guest.sh("cat /etc/systemd/system/elb-presence@.service")).isEqualTo(units);
 
         guide.run(workstation, "create-launch-template-version");
