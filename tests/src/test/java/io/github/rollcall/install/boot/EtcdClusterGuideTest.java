@@ -2,6 +2,7 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.boot.Fleet.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class EtcdClusterGuideTest extends GuideScene {
     private static final String DNS_NAME = "etcd.example.com";
+    private static final List<String> CLIENT_FILES = List.of("ca.pem", "client.pem", "client.key");
 
     /** The guests' image has no AWS CLI. This command makes the same request, to which the role's policy applies. */
     private static final String S3_DOWNLOAD =
@@ -62,12 +64,43 @@ class EtcdClusterGuideTest extends GuideScene {
         followDns(client, zone, replacements);
         guide.await(client, "etcdctl get drill");
         guide.assertFollowed();
+
+        replaceTheCa(replacements.stream().map(Instance::guest).toList(), client);
+        followDns(client, zone, replacements);
+        guide.await(client, "etcdctl get drill");
+    }
+
+    /** Follows the recovery page's steps for an expired CA. The old CA is still valid, but the client stops trusting it. */
+    private void replaceTheCa(List<Guest> nodes, Guest client) throws IOException {
+        String firstLine = "mkdir -p /etc/etcd";
+        String lastLine = "chmod 640 node.key";
+        String restartEtcd = "systemctl restart etcd-in-group";
+        String restartWatch = "systemctl restart etcd-watch";
+        assertThat(Files.readString(ToolRunner.root().resolve("docs/etcd-recovery.md")))
+                .containsSubsequence("## Renew expired certificates", firstLine, lastLine, restartEtcd, restartWatch);
+        String setUp = guide.block("#!/bin/sh").text();
+        String renewal = setUp.substring(setUp.indexOf(firstLine), setUp.indexOf(lastLine)) + lastLine;
+
+        nodes.forEach(node -> node.sh("systemctl disable --now lbmanager"));
+        guide.run(workstation, "/CN=etcd-ca");
+        guide.run(workstation, "/CN=client");
+        for (String file : CLIENT_FILES) {
+            client.sh("echo '" + Files.readString(workstation.folder().resolve(file)) + "' > /" + file);
+        }
+        nodes.forEach(node -> node.sh(renewal));
+        nodes.forEach(node -> node.sh(restartEtcd + " --no-block"));
+        guide.await(client, "etcdctl get drill");
+        for (Guest node : nodes) {
+            node.sh(restartWatch);
+            node.awaitActive("lbmanager-announce@etcd-in-group");
+        }
+        nodes.forEach(node -> node.sh("systemctl enable --now lbmanager"));
     }
 
     /** Boots a guest outside the group, with etcdctl and the files that the reader copies from the workstation. */
     private Guest bootClient() throws IOException {
         Guest client = guest("i-0123456789abcdef0");
-        for (String file : List.of("ca.pem", "client.pem", "client.key")) {
+        for (String file : CLIENT_FILES) {
             client.write("/" + file, Files.readString(workstation.folder().resolve(file)));
         }
         client.boot().sh("apt-get update; apt-get install -y etcd-client");
