@@ -237,7 +237,9 @@ final class ShellLine {
         if (next.isEmpty() || next.startsWith("-")) {
             return false;
         }
-        boolean isCommand = startsCommand(next) || precedesCommandWithVariables(separator);
+        boolean isCommand = startsCommand(next)
+                || (precedesCommandWithVariables(separator)
+                        && !ForwardingScript.isRunBy(words(0, separator.start()), path));
         boolean isValue = followsOption(separator.start());
         if (!isSpace(separator.start() - 1) && !isSpace(separator.end())) {
             // Within a word, these characters are usual in URLs and regular expressions.

@@ -116,6 +116,7 @@ class JobCommandTest {
                 "find /tmp -name *.log -exec rm {} ;",
                 "find /tmp -exec rm {} ; -exec cat {} ; -print",
                 "ssh db dump && upload",
+                "on-host db 'dump; TZ=UTC cat x'",
                 "sudo -u app /usr/bin/ssh db dump | gzip > /x",
                 "curl http://h/?a=1&test=2&cat",
                 "notify --channel #ops",
