@@ -44,12 +44,6 @@ record MainProgram(String name, List<String> arguments) {
                 || Set.of("aws", "rsync", "systemctl", "systemd-run").contains(name);
     }
 
-    /** Returns true for a wrapper or an interpreter, whose arguments name the program that does the work. */
-    static boolean runsAnotherProgram(String word) {
-        String name = fileName(word);
-        return WRAPPERS.contains(name) || SHELLS.contains(name) || name.matches("python[\\d.]*|perl|ruby|node");
-    }
-
     static String fileName(String word) {
         return word.substring(word.lastIndexOf('/') + 1);
     }

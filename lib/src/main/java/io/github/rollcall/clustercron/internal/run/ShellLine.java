@@ -237,9 +237,8 @@ final class ShellLine {
         if (next.isEmpty() || next.startsWith("-")) {
             return false;
         }
-        boolean isCommand = startsCommand(next)
-                || (precedesCommandWithVariables(separator)
-                        && !ForwardingScript.isRunBy(words(0, separator.start()), path));
+        boolean isCommand =
+                startsCommand(next) || (precedesCommandWithVariables(separator) && cannotBeForwarded(separator));
         boolean isValue = followsOption(separator.start());
         if (!isSpace(separator.start() - 1) && !isSpace(separator.end())) {
             // Within a word, these characters are usual in URLs and regular expressions.
@@ -272,6 +271,15 @@ final class ShellLine {
         // With another PATH, only the shell can find the program.
         boolean setsPath = assignments.group().matches("(?s)(.*\\s)?PATH=.*");
         return !name.isEmpty() && (setsPath || startsCommand(name));
+    }
+
+    /** Returns true if the line's program is known not to pass this separator to another shell. */
+    private boolean cannotBeForwarded(MatchResult separator) {
+        String program = text.substring(0, bare.split("\\s", 2)[0].length());
+        // Without a shell, neither "dump;" nor a built-in command can be started.
+        return separator.start() < program.length()
+                || (BUILT_IN.contains(program) && !path.hasProgram(program))
+                || ArgumentUse.cannotForward(program.replaceAll("['\"]", ""), path);
     }
 
     private static boolean isPath(String word) {

@@ -3,16 +3,33 @@ package io.github.rollcall.clustercron.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.tool.Durations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which values of the timer's variable a shell runs, and which commands only start their work. */
 class JobCommandTest {
+    @TempDir
+    static Path programs;
+
+    @BeforeAll
+    static void installJobs() throws IOException {
+        for (String name : List.of("dump", "report", "rake")) {
+            Path script = Files.writeString(programs.resolve(name), "#!/bin/sh\necho \"$1\"\n");
+            Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
     /** Splits a value as systemd does. */
     private static List<String> split(String line) {
         return Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\\\.|\\S)+")
@@ -23,7 +40,7 @@ class JobCommandTest {
     }
 
     private static JobCommand ofTimer(String line) {
-        return JobCommand.of(split(line), Map.of("CLUSTERCRON_COMMAND", line));
+        return JobCommand.of(split(line), Map.of("CLUSTERCRON_COMMAND", line, "PATH", programs + ":/bin:/usr/bin"));
     }
 
     @ParameterizedTest

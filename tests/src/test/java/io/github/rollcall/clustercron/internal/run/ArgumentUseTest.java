@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a timer's line is not split if its script passes the arguments to another shell. */
-class ForwardingScriptTest {
+/** Tests that a timer's line is not split if its program may pass the arguments to another shell. */
+class ArgumentUseTest {
     private static final String LINE = "job db dump; TZ=UTC cat x";
     private static final String FORWARDING = "host=$1; shift; exec ssh \"$host\" \"$@\"";
 
@@ -22,7 +22,8 @@ class ForwardingScriptTest {
     Path folder;
 
     private JobCommand command(String script, String line) throws IOException {
-        Path file = Files.writeString(folder.resolve("job"), "#!/bin/sh\n" + script + "\n");
+        Path file = Files.writeString(
+                folder.resolve("job"), (script.startsWith("#!") ? "" : "#!/bin/sh\n") + script + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
         return JobCommand.of(words(line), Map.of("CLUSTERCRON_COMMAND", line, "PATH", folder + ":/usr/bin:/bin"));
     }
@@ -40,8 +41,13 @@ class ForwardingScriptTest {
                 "shift; docker exec app bash -lc \"$*\"",
                 "shift; su app -c \"$*\"",
                 "shift; eval \"$@\"",
-                "subprocess.run(['ssh'] + sys.argv[1:])",
-                "exec 'ssh', @ARGV;"
+                "#!/usr/bin/python3\nsubprocess.run(['ssh'] + sys.argv[1:])",
+                "while [ $# -gt 0 ]; do c=\"$c $1\"; shift; done; ssh $c",
+                "for a; do c=\"$c $a\"; done; ssh $c",
+                "ssh $1 $2 $3 $4 $5",
+                "exec other-wrapper \"$@\"",
+                ". /opt/wrapper",
+                "source /opt/wrapper"
             })
     void theScriptGetsBothCommandsAndTheRunWarns(String script) throws IOException {
         JobCommand command = command(script, LINE);
@@ -57,12 +63,14 @@ class ForwardingScriptTest {
                 "'FOLDER/job' db dump; TZ=UTC cat x",
                 "sudo -u app timeout 5m job db dump; TZ=UTC cat x",
                 "bash -e FOLDER/job db dump; TZ=UTC cat x",
+                "missing db dump; TZ=UTC cat x",
+                "systemd-cat job db dump; TZ=UTC cat x",
                 "python3 FOLDER/job db dump; TZ=UTC cat x",
                 "job db dump & TZ=UTC cat x",
                 "job db dump&&TZ=UTC cat x",
                 "job db dump; A=1 cat x; B=2 cat y"
             })
-    void theScriptIsFoundInEachFormOfTheLine(String form) throws IOException {
+    void aLineThatMayReachAWrapperIsNotSplit(String form) throws IOException {
         String line = form.replace("FOLDER", folder.toString());
 
         assertThat(command(FORWARDING, line).words()).isEqualTo(words(line));
@@ -71,20 +79,28 @@ class ForwardingScriptTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "exec pg_dump -c \"$@\"",
                 "pg_dump \"$1\" | ssh backup 'cat > db.sql'",
-                "# Run this over ssh.\nexec pg_dump \"$@\"",
-                "eval set -- \"$(getopt v \"$@\")\"",
-                "\0 ssh $@"
+                "# The night shift needs this dump.\nexec pg_dump app",
+                "#!/usr/bin/env bash\nfor db in a b; do ./dump $db \"${2}\"; done"
             })
-    void aShellRunsTheLineOfAnyOtherProgram(String script) throws IOException {
+    void aShellRunsTheLineOfAScriptThatIgnoresLaterArguments(String script) throws IOException {
         assertThat(command(script, LINE).words()).containsExactly("/bin/sh", "-c", LINE);
     }
 
     @Test
-    void aScriptThatIsOnlyAnArgumentIsIgnored() throws IOException {
-        String line = "cat job; TZ=UTC cat x";
+    void aVeryLargeScriptIsNotTrusted() throws IOException {
+        assertThat(command("true\n".repeat(40_000) + FORWARDING, LINE).words()).isEqualTo(words(LINE));
+    }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/bin/cat job; TZ=UTC cat x",
+                "job; TZ=UTC cat x",
+                "cd /srv; TZ=UTC job",
+                ". /srv/env; TZ=UTC job"
+            })
+    void aShellRunsALineThatCannotReachAWrapper(String line) throws IOException {
         assertThat(command(FORWARDING, line).words()).containsExactly("/bin/sh", "-c", line);
     }
 

@@ -1,0 +1,60 @@
+package io.github.rollcall.clustercron.internal.run;
+
+import io.github.rollcall.tool.internal.SearchPath;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Identifies programs that do not pass their arguments to another shell. Any other program can be a wrapper around {@code ssh}, and
+ * splitting its line would run a command on the wrong host.
+ */
+@NullMarked
+final class ArgumentUse {
+    private static final int MAX_SCRIPT_BYTES = 128 * 1024;
+
+    private static final Pattern STANDARD_PROGRAM = Pattern.compile(
+            "cat|cd|chmod|chown|cp|curl|date|echo|false|gzip|ln|logger|logrotate|ls|mkdir|mongodump|mv|mysqldump"
+                    + "|pg_dump|pg_dumpall|printf|rm|rsync|sleep|tar|test|touch|true|wget|xz|zip");
+
+    private static final Pattern SHELL_SCRIPT = Pattern.compile("#! *+(?:/usr)?/bin/(?:env ++)?(?:ba|da)?sh\\s");
+    private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^[ \\t]*+#.*+");
+
+    /** Matches the ways in which a script, or a file that it includes, can read its third and later arguments. */
+    private static final Pattern LATER_ARGUMENTS = Pattern.compile("\\$[*@3-9]|\\$\\{(?:[*@!3-9]|\\d\\d)"
+            + "|\\b(?:shift|eval|source|BASH_ARGV|cmdline)\\b|\\bfor\\s++\\w++[\\s;]++do\\b|[\\s;&|(]\\.[ \\t]");
+
+    private ArgumentUse() {}
+
+    /**
+     * Returns true for a standard program, and for a shell script that reads at most two arguments. Forwarding
+     * {@code A; NAME=x B} takes three. Returns false if the program is missing or cannot be read.
+     */
+    static boolean cannotForward(String program, SearchPath path) {
+        if (STANDARD_PROGRAM.matcher(MainProgram.fileName(program)).matches()) {
+            return true;
+        }
+        try {
+            Optional<Path> file = path.candidates(program).stream()
+                    .filter(SearchPath::isExecutable)
+                    .findFirst();
+            return file.isPresent()
+                    && Files.size(file.get()) <= MAX_SCRIPT_BYTES
+                    && ignoresLaterArguments(Files.readString(file.get(), StandardCharsets.ISO_8859_1));
+        } catch (IOException | InvalidPathException e) {
+            return false;
+        }
+    }
+
+    private static boolean ignoresLaterArguments(String script) {
+        return SHELL_SCRIPT.matcher(script).lookingAt()
+                && !LATER_ARGUMENTS
+                        .matcher(COMMENT_LINE.matcher(script).replaceAll(""))
+                        .find();
+    }
+}
