@@ -244,6 +244,8 @@ class PublisherTest {
                     .hasMessageContaining("No space left");
 
             assertThat(contents()).doesNotContainKey("jbang-catalog.json");
+            // A process that another test starts can inherit the open file. Only truncation then frees its space.
+            Files.write(filler, new byte[0]);
             Files.delete(filler);
             Map<String, String> all = publish();
             assertThat(all).containsKey("jbang-catalog.json").allSatisfy((file, content) -> assertThat(file)
