@@ -108,6 +108,27 @@ class RestoreDrillTest {
         assertThat(full.err()).contains("was not verified");
     }
 
+    @Test
+    void etcdIsStartedAgainIfItsPortWasTaken() throws IOException {
+        Run run = drillWithPortCollisions(2);
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out()).contains("\"keys\":1,");
+        assertThat(Files.readAllLines(programs.resolve("starts"))).hasSizeGreaterThan(2);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aDrillThatNeverGetsAPortExitsWith75() throws IOException {
+        Run run = drillWithPortCollisions(1000);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(run.err()).contains("was not verified", "address already in use");
+        assertThat(run.out()).isEmpty();
+        assertThat(Files.readAllLines(programs.resolve("starts"))).hasSize(5);
+        assertThat(folder).isEmptyDirectory();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "exit 1,                                           75, was not verified",
@@ -216,6 +237,31 @@ class RestoreDrillTest {
 
             assertThat(run.out()).containsPattern("\r +\r[^\r]*error: ").doesNotContain("phase=");
         }
+    }
+
+    /** Verifies a backup of one key. In the first starts, etcd's peer listener takes the client port. */
+    private Run drillWithPortCollisions(int collisions) throws IOException {
+        try (EtcdServer etcd = EtcdServer.start()) {
+            etcd.put("a", "value");
+            Run backup = tool("--backup", "--endpoints=" + etcd.url()).run();
+            assertThat(backup.exit()).as("%s", backup).isZero();
+        }
+        program(
+                "etcd",
+                """
+                PATH=${PATH#*:}
+                for argument; do
+                  case $argument in --listen-client-urls=*)
+                    echo "$argument" >>'%1$s'
+                    [ "$(wc -l <'%1$s')" -gt %2$s ] || exec etcd "$@" "--listen-peer-urls=${argument#*=}"
+                  esac
+                done
+                exec etcd "$@"
+                """
+                        .formatted(programs.resolve("starts"), collisions));
+        return tool("--verify-backup", "latest", "--json")
+                .env("PATH", programs + ":" + EtcdLab.pathWithEtcd())
+                .run();
     }
 
     private String pathWithEtcdThat(String action) throws IOException {

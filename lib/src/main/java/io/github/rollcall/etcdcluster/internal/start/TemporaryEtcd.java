@@ -33,6 +33,7 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int MAX_METRICS_BYTES = 4 << 20;
+    private static final int MAX_STARTS = 5;
 
     /** The key and the end of the range are one zero byte in Base64, which selects all keys. */
     private static final String COUNT_ALL = "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"count_only\":true}";
@@ -69,16 +70,7 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
         } finally {
             workspace.exited();
         }
-        URI client = url(freePort());
-        Process etcd = start(
-                "etcd",
-                "--name=" + NAME,
-                "--data-dir=" + data,
-                "--listen-peer-urls=" + url(0),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--quota-backend-bytes=-1");
-        Contents served = awaitContents(etcd, client, expected);
+        Contents served = startAndRead(data, expected);
         if (served.revision() < expected.revision()) {
             throw new RollcallException(
                     ExitCode.CONFIG,
@@ -88,16 +80,39 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
         return served;
     }
 
-    private Contents awaitContents(Process etcd, URI client, DatabaseSummary data) throws IOException {
+    /** Starts etcd on a free port. If that port is taken before etcd listens on it, another port is tried. */
+    private Contents startAndRead(Path data, DatabaseSummary expected) throws IOException {
+        for (int starts = 1; ; starts++) {
+            URI client = url(freePort());
+            Process etcd = start(
+                    "etcd",
+                    "--name=" + NAME,
+                    "--data-dir=" + data,
+                    "--listen-peer-urls=" + url(0),
+                    "--listen-client-urls=" + client,
+                    "--advertise-client-urls=" + client,
+                    "--quota-backend-bytes=-1");
+            Optional<Contents> contents = awaitContents(etcd, client, expected);
+            if (contents.isPresent()) {
+                return contents.get();
+            }
+            if (starts == MAX_STARTS || !output().reason().contains("address already in use")) {
+                throw output().failure("etcd cannot start from it", etcd.exitValue());
+            }
+        }
+    }
+
+    /** Returns empty if etcd has exited. */
+    private Optional<Contents> awaitContents(Process etcd, URI client, DatabaseSummary data) throws IOException {
         long start = shutdown.nanoTime();
         while (shutdown.nanoTime() - start < START_TIMEOUT.toNanos() && shutdown.sleepUnlessStopped(POLL)) {
             Optional<Contents> contents = read(client, data);
             if (!etcd.isAlive()) {
                 workspace.exited();
-                throw output().failure("etcd cannot start from it", etcd.exitValue());
+                return Optional.empty();
             }
             if (contents.isPresent()) {
-                return contents.get();
+                return contents;
             }
         }
         throw new RollcallException(ExitCode.TEMPORARY, "the temporary etcd did not start: " + output().reason());
