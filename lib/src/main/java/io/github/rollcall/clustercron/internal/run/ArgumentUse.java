@@ -29,32 +29,43 @@ final class ArgumentUse {
     private static final Pattern LATER_ARGUMENTS = Pattern.compile("\\$[*@3-9]|\\$\\{(?:[*@!3-9]|\\d\\d)"
             + "|\\b(?:shift|eval|source|BASH_ARGV|cmdline)\\b|\\bfor\\s++\\w++[\\s;]++do\\b|[\\s;&|(]\\.[ \\t]");
 
+    private static final Pattern SECOND_ARGUMENT = Pattern.compile("\\$\\{?2");
+
     private ArgumentUse() {}
 
     /**
-     * Returns true for a standard program, and for a shell script that reads at most two arguments. Forwarding
-     * {@code A; NAME=x B} takes three. Returns false if the program is missing or cannot be read.
+     * Returns true for a standard program, and for a shell script that reads too few arguments to forward {@code A; NAME=x B}.
+     * Returns false for any other program that is missing or cannot be read.
+     *
+     * @param fitsTwoArguments whether B can be the second argument, as in {@code A;NAME=x B}
      */
-    static boolean cannotForward(String program, SearchPath path) {
-        if (STANDARD_PROGRAM.matcher(MainProgram.fileName(program)).matches()) {
-            return true;
-        }
+    static boolean cannotForward(String program, boolean fitsTwoArguments, SearchPath path) {
         try {
             Optional<Path> file = path.candidates(program).stream()
                     .filter(SearchPath::isExecutable)
                     .findFirst();
+            if (STANDARD_PROGRAM.matcher(MainProgram.fileName(program)).matches()
+                    && file.map(ArgumentUse::isInSystemFolder).orElse(true)) {
+                return true;
+            }
             return file.isPresent()
                     && Files.size(file.get()) <= MAX_SCRIPT_BYTES
-                    && ignoresLaterArguments(Files.readString(file.get(), StandardCharsets.ISO_8859_1));
+                    && readsTooFewArguments(
+                            Files.readString(file.get(), StandardCharsets.ISO_8859_1), fitsTwoArguments);
         } catch (IOException | InvalidPathException e) {
             return false;
         }
     }
 
-    private static boolean ignoresLaterArguments(String script) {
+    /** A file in another folder can be the user's own wrapper with the name of a standard program. */
+    private static boolean isInSystemFolder(Path file) {
+        return file.toString().matches("(?:/usr)?/s?bin/[^/]+");
+    }
+
+    private static boolean readsTooFewArguments(String script, boolean fitsTwoArguments) {
+        String code = COMMENT_LINE.matcher(script).replaceAll("");
         return SHELL_SCRIPT.matcher(script).lookingAt()
-                && !LATER_ARGUMENTS
-                        .matcher(COMMENT_LINE.matcher(script).replaceAll(""))
-                        .find();
+                && !LATER_ARGUMENTS.matcher(code).find()
+                && !(fitsTwoArguments && SECOND_ARGUMENT.matcher(code).find());
     }
 }

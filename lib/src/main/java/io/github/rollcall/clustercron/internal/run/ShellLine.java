@@ -276,10 +276,12 @@ final class ShellLine {
     /** Returns true if the line's program is known not to pass this separator to another shell. */
     private boolean cannotBeForwarded(MatchResult separator) {
         String program = text.substring(0, bare.split("\\s", 2)[0].length());
+        boolean fitsTwoArguments = !isSpace(separator.end())
+                && bare.substring(0, separator.start()).matches("\\S++\\s++\\S*+");
         // Without a shell, neither "dump;" nor a built-in command can be started.
         return separator.start() < program.length()
                 || (BUILT_IN.contains(program) && !path.hasProgram(program))
-                || ArgumentUse.cannotForward(program.replaceAll("['\"]", ""), path);
+                || ArgumentUse.cannotForward(program.replaceAll("['\"]", ""), fitsTwoArguments, path);
     }
 
     private static boolean isPath(String word) {

@@ -87,6 +87,24 @@ class ArgumentUseTest {
         assertThat(command(script, LINE).words()).containsExactly("/bin/sh", "-c", LINE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"test", "FOLDER/test"})
+    void aWrapperWithTheNameOfAStandardProgramGetsBothCommands(String program) throws IOException {
+        Files.createSymbolicLink(folder.resolve("test"), folder.resolve("job"));
+        String line = program.replace("FOLDER", folder.toString()) + " db dump; TZ=UTC cat x";
+
+        assertThat(command(FORWARDING, line).words()).isEqualTo(words(line));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ssh db $1 $2", "ssh db \"${1} ${2}\""})
+    void aScriptThatReadsTwoArgumentsGetsTwoCommandsThatFitIntoThem(String script) throws IOException {
+        String line = "job dump;TZ=UTC date";
+
+        assertThat(command(script, line).words()).isEqualTo(words(line));
+        assertThat(command("pg_dump $1", line).words()).containsExactly("/bin/sh", "-c", line);
+    }
+
     @Test
     void aVeryLargeScriptIsNotTrusted() throws IOException {
         assertThat(command("true\n".repeat(40_000) + FORWARDING, LINE).words()).isEqualTo(words(LINE));
