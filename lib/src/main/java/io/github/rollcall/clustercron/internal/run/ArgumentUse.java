@@ -2,10 +2,12 @@ package io.github.rollcall.clustercron.internal.run;
 
 import io.github.rollcall.tool.internal.SearchPath;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ArgumentUse {
     private static final int MAX_SCRIPT_BYTES = 128 * 1024;
+    private static final byte[] ELF_HEADER = {0x7f, 'E', 'L', 'F'};
 
     private static final Pattern STANDARD_PROGRAM = Pattern.compile(
             "cat|cd|chmod|chown|cp|curl|date|echo|false|gzip|ln|logger|logrotate|ls|mkdir|mongodump|mv|mysqldump"
@@ -26,8 +29,9 @@ final class ArgumentUse {
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^[ \\t]*+#.*+");
 
     /** Matches the ways in which a script, or a file that it includes, can read its third and later arguments. */
-    private static final Pattern LATER_ARGUMENTS = Pattern.compile("\\$[*@3-9]|\\$\\{(?:[*@!3-9]|\\d\\d)"
-            + "|\\b(?:shift|eval|source|BASH_ARGV|cmdline)\\b|\\bfor\\s++\\w++[\\s;]++do\\b|[\\s;&|(]\\.[ \\t]");
+    private static final Pattern LATER_ARGUMENTS = Pattern.compile(
+            "\\$[*@3-9]|\\$\\{(?:[*@!3-9]|\\d\\d)"
+                    + "|\\b(?:shift|eval|source|BASH_ARGV|cmdline)\\b|\\bfor\\s++\\w++(?:[\\s;]|#.*+)++do\\b|[\\s;&|(]\\.[ \\t]");
 
     private static final Pattern SECOND_ARGUMENT = Pattern.compile("\\$\\{?2");
 
@@ -45,7 +49,7 @@ final class ArgumentUse {
                     .filter(SearchPath::isExecutable)
                     .findFirst();
             if (STANDARD_PROGRAM.matcher(MainProgram.fileName(program)).matches()
-                    && file.map(ArgumentUse::isInSystemFolder).orElse(true)) {
+                    && (file.isEmpty() || isPackagedProgram(file.get()))) {
                 return true;
             }
             return file.isPresent()
@@ -57,9 +61,16 @@ final class ArgumentUse {
         }
     }
 
-    /** A file in another folder can be the user's own wrapper with the name of a standard program. */
-    private static boolean isInSystemFolder(Path file) {
-        return file.toString().matches("(?:/usr)?/s?bin/[^/]+");
+    /** Returns false for a script that can be the user's own wrapper with the name of a standard program. */
+    private static boolean isPackagedProgram(Path file) throws IOException {
+        Path target = file.toRealPath();
+        // Debian provides pg_dump as a script, and Amazon Linux provides cd as a script.
+        if (target.endsWith("pg_wrapper") || target.equals(Path.of("/usr/bin/cd"))) {
+            return true;
+        }
+        try (InputStream in = Files.newInputStream(target)) {
+            return Arrays.equals(in.readNBytes(ELF_HEADER.length), ELF_HEADER);
+        }
     }
 
     private static boolean readsTooFewArguments(String script, boolean fitsTwoArguments) {

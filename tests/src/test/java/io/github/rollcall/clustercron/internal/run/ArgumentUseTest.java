@@ -44,6 +44,7 @@ class ArgumentUseTest {
                 "#!/usr/bin/python3\nsubprocess.run(['ssh'] + sys.argv[1:])",
                 "while [ $# -gt 0 ]; do c=\"$c $1\"; shift; done; ssh $c",
                 "for a; do c=\"$c $a\"; done; ssh $c",
+                "for a # each word\ndo c=\"$c $a\"; done; ssh $c",
                 "ssh $1 $2 $3 $4 $5",
                 "exec other-wrapper \"$@\"",
                 ". /opt/wrapper",
@@ -103,6 +104,17 @@ class ArgumentUseTest {
 
         assertThat(command(script, line).words()).isEqualTo(words(line));
         assertThat(command("pg_dump $1", line).words()).containsExactly("/bin/sh", "-c", line);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/bin/true", "pg_wrapper"})
+    void aStandardProgramIsRecognizedInAnyFolder(String target) throws IOException {
+        Path debian = Files.writeString(folder.resolve("pg_wrapper"), "#!/usr/bin/perl\n");
+        Files.setPosixFilePermissions(debian, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createSymbolicLink(folder.resolve("pg_dump"), Path.of(target));
+        String line = "pg_dump app; TZ=UTC cat x";
+
+        assertThat(command(FORWARDING, line).words()).containsExactly("/bin/sh", "-c", line);
     }
 
     @Test
