@@ -22,10 +22,18 @@ public final class Stoppable {
      * @throws RollcallException with {@link ExitCode#TEMPORARY} as soon as the shutdown is requested
      */
     public static <T> T get(String thread, Shutdown shutdown, String consequence, Supplier<T> work) {
-        CompletableFuture<T> result = CompletableFuture.supplyAsync(
+        Supplier<RollcallException> stopped =
+                () -> new RollcallException(ExitCode.TEMPORARY, "stopped by " + shutdown.await() + consequence);
+        CompletableFuture<T> outcome = CompletableFuture.supplyAsync(
                 work, task -> new DaemonThreads(thread).newThread(task).start());
-        shutdown.onRequest(() -> result.completeExceptionally(
-                new RollcallException(ExitCode.TEMPORARY, "stopped by " + shutdown.await() + consequence)));
+        // A shutdown also ends the waits and retries of the work, which can then finish before the action below runs.
+        CompletableFuture<T> result = outcome.handle((value, failure) -> {
+            if (shutdown.isRequested()) {
+                throw stopped.get();
+            }
+            return outcome.join();
+        });
+        shutdown.onRequest(() -> result.completeExceptionally(stopped.get()));
         try {
             return result.join();
         } catch (CompletionException e) {
