@@ -1,6 +1,5 @@
 package io.github.rollcall.etcdcluster.internal.start;
 
-import io.github.rollcall.etcd.PemFiles;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.net.Socket;
@@ -11,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings for requests to peer ports. They mirror the settings of this node's etcd, because the requests test whether that
- * etcd could reach its peers. Immutable.
+ * etcd could reach its peers. Thread-safe.
  */
 @NullMarked
 public sealed interface PeerTls {
@@ -46,11 +46,11 @@ public sealed interface PeerTls {
         public void apply(HttpsURLConnection connection) {}
     }
 
-    /** Verifies the peer, and presents a certificate if there is one. */
-    record Verified(SSLSocketFactory sockets) implements PeerTls {
+    /** Verifies the peer, and presents a certificate if there is one. Each connection uses the current files. */
+    record Verified(Supplier<SSLSocketFactory> sockets) implements PeerTls {
         @Override
         public void apply(HttpsURLConnection connection) {
-            connection.setSSLSocketFactory(sockets);
+            connection.setSSLSocketFactory(sockets.get());
         }
     }
 
@@ -85,8 +85,7 @@ public sealed interface PeerTls {
         if (files.equals(PemPaths.NONE)) {
             return new SystemDefault();
         }
-        return new Verified(
-                PemFiles.sslContext(files.cacert(), files.cert(), files.key()).getSocketFactory());
+        return new Verified(new PeerCertificates(files)::sockets);
     }
 
     private static PemPaths identity(Map<String, String> variables, String prefix) {
