@@ -1,5 +1,6 @@
 package io.github.rollcall.tool;
 
+import io.github.rollcall.tool.internal.LaunchMechanism;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -73,6 +74,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
 
     /** Runs the tool and ends the process with its exit code. */
     public static void main(Tool tool, String... args) {
+        LaunchMechanism.choose();
         CallerEnvironment.applyNetworkProperties();
         int code = ExitCode.SOFTWARE;
         // As etcd's and Docker's own commands write, whatever the locale: names and keys are UTF-8, and so is JSON.
