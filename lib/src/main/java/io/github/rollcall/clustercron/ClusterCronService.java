@@ -219,6 +219,7 @@ public final class ClusterCronService {
 
     private RunResult runCommand(BooleanSupplier mayRetry) {
         job.command().doubt().ifPresent(doubt -> log.warn(doubt + "; " + JobCommand.REMEDY));
+        job.command().dependenceOnScript().ifPresent(risk -> log.warn(risk + "; " + JobCommand.EXPLICIT_SHELL));
         listener.starting();
         RunResult result = command.run(mayRetry);
         listener.finished(result);

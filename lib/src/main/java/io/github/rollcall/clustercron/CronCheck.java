@@ -63,6 +63,9 @@ public final class CronCheck {
             Fact<AwsClients> aws = AwsChecks.accountFor(list, clients, self);
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
+            if (!job.command().words().isEmpty()) {
+                JobCommandCheck.ofHome(cron.variables()).ifPresent(finding -> list.report("HOME", finding));
+            }
             if (!cron.output && !job.command().words().isEmpty()) {
                 list.report("output", discardedOutput());
             }

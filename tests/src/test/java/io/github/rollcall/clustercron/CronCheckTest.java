@@ -11,7 +11,9 @@ import io.github.rollcall.harness.IamRequest;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.S3Proxy;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -85,6 +87,40 @@ class CronCheckTest {
                 .verify(check(id, "elb " + web), check(id, "alb " + api));
 
         assertThat(iam.requests()).noneMatch(IamRequest::isWrite);
+    }
+
+    @Test
+    void aUnitWithoutAHomeIsAWarning() {
+        InProcess inUnit = check(group.master(), "asg self true").env("INVOCATION_ID", "1");
+
+        CheckReport report = CheckReport.of(inUnit.env("HOME", null).run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.row("HOME").result()).isEqualTo("warning");
+        assertThat(report.row("HOME").remedy()).contains("User= can change where an existing job writes");
+        assertThat(CheckReport.of(inUnit.env("HOME", "/root").run()).with("warning"))
+                .extracting(CheckReport.Row::check)
+                .doesNotContain("HOME");
+    }
+
+    @Test
+    void theCheckAndTheRunWarnIfTheTextOfAScriptSplitsTheLine() throws IOException {
+        Programs.write(folder.resolve("dump"), "#!/bin/sh\necho $1\n");
+        String line = folder.resolve("dump") + " db; TZ=UTC touch " + folder.resolve("ran");
+
+        CheckReport report = CheckReport.of(check(group.master(), "asg self " + line)
+                .env("CLUSTERCRON_COMMAND", line)
+                .run());
+        InProcess.Run run = Workers.on(group.master(), iam.url())
+                .args(("-v asg self " + line).split(" "))
+                .env("CLUSTERCRON_COMMAND", line)
+                .run();
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.with("warning")).extracting(CheckReport.Row::remedy).contains("write sh -c 'COMMAND'");
+        assertThat(run.exit()).isZero();
+        assertThat(run.err()).contains("only because of the text of the script", "write sh -c 'COMMAND'");
+        assertThat(folder.resolve("ran")).exists();
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -47,10 +48,22 @@ public final class JobCommandCheck {
         command.remoteWork().forEach(work -> list.report("work elsewhere", remote(work, timeout)));
     }
 
+    /** Returns a warning if the job runs in a systemd unit that sets no {@code HOME}. systemd sets it only with {@code User=}. */
+    public static Optional<Finding> ofHome(Map<String, String> variables) {
+        boolean isInUnit = variables.containsKey("INVOCATION_ID");
+        return isInUnit && variables.getOrDefault("HOME", "").isEmpty()
+                ? Optional.of(Finding.warning(
+                        "the job has no HOME, unlike under cron, so $HOME/backups means /backups",
+                        "set User= and WorkingDirectory=~ in a drop-in; first check the job's paths, because User= can"
+                                + " change where an existing job writes"))
+                : Optional.empty();
+    }
+
     /** Returns the findings about the text of the command. */
     static List<Finding> ofLine(JobCommand command) {
         List<Finding> findings = new ArrayList<>();
         syntax(command).ifPresent(findings::add);
+        command.dependenceOnScript().ifPresent(text -> findings.add(Finding.warning(text, JobCommand.EXPLICIT_SHELL)));
         command.literalWildcard().ifPresent(text -> findings.add(Finding.warning(text, JobCommand.REMEDY)));
         command.redirections().stream()
                 .flatMap(redirection -> problem(redirection).stream())

@@ -15,6 +15,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Identifies programs that do not pass their arguments to another shell. Any other program can be a wrapper around {@code ssh}, and
  * splitting its line would run a command on the wrong host.
+ *
+ * <p>These rules are frozen, like those of {@link ShellLine}. Do not add a program or a pattern.
  */
 @NullMarked
 final class ArgumentUse {
@@ -37,21 +39,26 @@ final class ArgumentUse {
 
     private ArgumentUse() {}
 
+    /** Returns true for a standard program, even if it is missing. */
+    static boolean isStandardProgram(String program, SearchPath path) {
+        try {
+            Optional<Path> file = find(program, path);
+            return STANDARD_PROGRAM.matcher(MainProgram.fileName(program)).matches()
+                    && (file.isEmpty() || isPackagedProgram(file.get()));
+        } catch (IOException | InvalidPathException e) {
+            return false;
+        }
+    }
+
     /**
-     * Returns true for a standard program, and for a shell script that reads too few arguments to forward {@code A; NAME=x B}.
-     * Returns false for any other program that is missing or cannot be read.
+     * Returns true for a shell script that reads too few arguments to forward {@code A; NAME=x B}. Returns false if the program is
+     * missing or cannot be read.
      *
      * @param fitsTwoArguments whether B can be the second argument, as in {@code A;NAME=x B}
      */
-    static boolean cannotForward(String program, boolean fitsTwoArguments, SearchPath path) {
+    static boolean isSimpleScript(String program, boolean fitsTwoArguments, SearchPath path) {
         try {
-            Optional<Path> file = path.candidates(program).stream()
-                    .filter(SearchPath::isExecutable)
-                    .findFirst();
-            if (STANDARD_PROGRAM.matcher(MainProgram.fileName(program)).matches()
-                    && (file.isEmpty() || isPackagedProgram(file.get()))) {
-                return true;
-            }
+            Optional<Path> file = find(program, path);
             return file.isPresent()
                     && Files.size(file.get()) <= MAX_SCRIPT_BYTES
                     && readsTooFewArguments(
@@ -59,6 +66,12 @@ final class ArgumentUse {
         } catch (IOException | InvalidPathException e) {
             return false;
         }
+    }
+
+    private static Optional<Path> find(String program, SearchPath path) {
+        return path.candidates(program).stream()
+                .filter(SearchPath::isExecutable)
+                .findFirst();
     }
 
     /** Returns false for a script that can be the user's own wrapper with the name of a standard program. */

@@ -19,6 +19,9 @@ public final class JobCommand {
     /** What to do about a {@link #doubt}. */
     public static final String REMEDY = "put it in single quotes if that is intended, or else write sh -c 'COMMAND'";
 
+    /** What to do about a {@link #dependenceOnScript}. */
+    public static final String EXPLICIT_SHELL = "write sh -c 'COMMAND'";
+
     private static final String VARIABLE = "CLUSTERCRON_COMMAND";
 
     private final List<String> given;
@@ -69,6 +72,13 @@ public final class JobCommand {
                         .doubtfulSyntax()
                         .map(text -> Printable.quote(text) + " in " + VARIABLE + " is passed as an argument")
                 : Optional.empty();
+    }
+
+    /** Describes a line that a shell runs only because of the text of the user's script. */
+    public Optional<String> dependenceOnScript() {
+        return line.flatMap(ShellLine::decidingScript)
+                .map(script -> VARIABLE + " is split into several commands only because of the text of the script "
+                        + Printable.quote(script) + ", so an edit of that script can stop the later commands");
     }
 
     /** Describes a wildcard in the variable that no shell expands, although cron's shell would. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
  * A command as one line of text, which may have been copied from a crontab. systemd splits such a line into words and interprets
  * nothing but quotes and backslashes. A character such as {@code ;} can therefore be meant for a shell, or be an argument that has
  * always worked, as in {@code cut -d ; -f 1}. This class tells the two apart.
+ *
+ * <p>These rules are frozen, because released jobs depend on them. Do not add or change a rule. Shell syntax outside quotes is
+ * deprecated, and the remedy for a line that is misread is {@code sh -c}.
  */
 @NullMarked
 final class ShellLine {
@@ -107,10 +111,19 @@ final class ShellLine {
 
     /** Returns the first piece of text that only a shell can interpret. */
     Optional<String> syntax() {
+        return syntax(separator -> cannotBeForwarded(separator) || isIgnoredByScript(separator));
+    }
+
+    /** Returns the line's program if it is a script, and a shell runs the line only because of the text of that script. */
+    Optional<String> decidingScript() {
+        return syntax(this::cannotBeForwarded).isPresent() ? Optional.empty() : syntax().map(any -> unquotedProgram());
+    }
+
+    private Optional<String> syntax(Predicate<MatchResult> staysOnThisHost) {
         return SEPARATOR
                 .matcher(bare)
                 .results()
-                .filter(this::separatesCommands)
+                .filter(separator -> separatesCommands(separator, staysOnThisHost))
                 .map(MatchResult::group)
                 .findFirst()
                 .or(() -> REDIRECTION
@@ -231,14 +244,14 @@ final class ShellLine {
         return ASSIGNMENT.matcher(first).matches() && !path.hasProgram(first);
     }
 
-    private boolean separatesCommands(MatchResult separator) {
+    private boolean separatesCommands(MatchResult separator, Predicate<MatchResult> staysOnThisHost) {
         String operator = separator.group();
         String next = wordAt(separator.end());
         if (next.isEmpty() || next.startsWith("-")) {
             return false;
         }
         boolean isCommand =
-                startsCommand(next) || (precedesCommandWithVariables(separator) && cannotBeForwarded(separator));
+                startsCommand(next) || (precedesCommandWithVariables(separator) && staysOnThisHost.test(separator));
         boolean isValue = followsOption(separator.start());
         if (!isSpace(separator.start() - 1) && !isSpace(separator.end())) {
             // Within a word, these characters are usual in URLs and regular expressions.
@@ -275,13 +288,26 @@ final class ShellLine {
 
     /** Returns true if the line's program is known not to pass this separator to another shell. */
     private boolean cannotBeForwarded(MatchResult separator) {
-        String program = text.substring(0, bare.split("\\s", 2)[0].length());
-        boolean fitsTwoArguments = !isSpace(separator.end())
-                && bare.substring(0, separator.start()).matches("\\S++\\s++\\S*+");
+        String program = program();
         // Without a shell, neither "dump;" nor a built-in command can be started.
         return separator.start() < program.length()
                 || (BUILT_IN.contains(program) && !path.hasProgram(program))
-                || ArgumentUse.cannotForward(program.replaceAll("['\"]", ""), fitsTwoArguments, path);
+                || ArgumentUse.isStandardProgram(unquotedProgram(), path);
+    }
+
+    /** Returns true if the line's program is a script that does not read the command after this separator. */
+    private boolean isIgnoredByScript(MatchResult separator) {
+        boolean fitsTwoArguments = !isSpace(separator.end())
+                && bare.substring(0, separator.start()).matches("\\S++\\s++\\S*+");
+        return ArgumentUse.isSimpleScript(unquotedProgram(), fitsTwoArguments, path);
+    }
+
+    private String program() {
+        return text.substring(0, bare.split("\\s", 2)[0].length());
+    }
+
+    private String unquotedProgram() {
+        return program().replaceAll("['\"]", "");
     }
 
     private static boolean isPath(String word) {

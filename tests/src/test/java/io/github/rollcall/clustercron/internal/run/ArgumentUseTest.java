@@ -55,6 +55,7 @@ class ArgumentUseTest {
 
         assertThat(command.words()).isEqualTo(words(LINE));
         assertThat(command.doubt()).isPresent();
+        assertThat(command.dependenceOnScript()).isEmpty();
     }
 
     @ParameterizedTest
@@ -86,6 +87,23 @@ class ArgumentUseTest {
             })
     void aShellRunsTheLineOfAScriptThatIgnoresLaterArguments(String script) throws IOException {
         assertThat(command(script, LINE).words()).containsExactly("/bin/sh", "-c", LINE);
+        assertThat(command(script, LINE).dependenceOnScript()).get().asString().contains("the script 'job'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "job db",
+                "job db; cat x",
+                "job; TZ=UTC cat x",
+                "job db; TZ=UTC cat x > /tmp/y",
+                "/bin/cat job; TZ=UTC cat x",
+                "sh -c 'job db; TZ=UTC cat x'"
+            })
+    void aLineThatMeansTheSameForAnyScriptDoesNotDependOnIt(String line) throws IOException {
+        assertThat(command("pg_dump $1", line).dependenceOnScript()).isEmpty();
+        assertThat(command("pg_dump $1", line).words())
+                .isEqualTo(command(FORWARDING, line).words());
     }
 
     @ParameterizedTest
