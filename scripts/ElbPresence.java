@@ -71,7 +71,7 @@ class ElbPresence extends Tool {
             description = "A target group of an ALB or NLB; may be repeated (default: TARGET_GROUP).")
     private List<String> groups = new ArrayList<>();
 
-    @ArgGroup
+    @ArgGroup(heading = "Modes (default: run as a daemon):%n")
     private Mode mode = new Mode();
 
     static class Mode {

@@ -75,7 +75,7 @@ class EtcdAwsCluster extends Tool {
     @Option(names = "--output", paramLabel = "FILE", description = "Write the lines to FILE (default: stdout).")
     private Path output;
 
-    @ArgGroup
+    @ArgGroup(heading = "Modes (default: prepare a start of etcd):%n")
     private Task mode = new Task();
 
     static class Task {

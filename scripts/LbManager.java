@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancing
         customSynopsis = "lbmanager [COMMAND] [OPTIONS]",
         description = {
             "%nThe key /lbManager/TYPE/REGION/NAME/CLASS/MEMBER registers MEMBER with a load balancer. Deleting the"
-                    + " key deregisters it.",
+                    + " key deregisters it. As soon as a load balancer has one key, every member without a key is deregistered.",
             "The default command is run. 'lbmanager COMMAND --help' shows the options of a command. With --check, run and"
                     + " announce only test their set-up and permissions."
         },

@@ -6,18 +6,25 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Lays out {@code --help}: the usage, the examples, the description, the tool's own options, and then each
- * {@code @Mixin} with its heading and footer. Own options that have an {@code order} are the common ones and come first.
+ * Lays out {@code --help}: the usage, the examples, the description, each {@code @ArgGroup} that has a heading, the tool's own
+ * options, and then each {@code @Mixin} with its heading and footer. Own options that have an {@code order} are the common ones
+ * and come first.
  */
 @NullMarked
 final class HelpPage extends Help {
+    /** The headings of the groups that the tools share. They follow all other groups, in this order. */
+    private static final List<String> SHARED_GROUPS =
+            List.of("Checking the set-up:%n", "Monitoring:%n", "This instance:%n", "AWS:%n", "etcd:%n", "Log:%n");
+
     HelpPage(CommandSpec command, ColorScheme colors) {
         super(command, colors);
     }
@@ -25,16 +32,28 @@ final class HelpPage extends Help {
     @Override
     public String optionList() {
         List<OptionSpec> own = new ArrayList<>(commandSpec().options());
-        StringBuilder groups = new StringBuilder();
-        commandSpec().mixins().forEach((name, mixin) -> {
-            // A group without a heading is the tool's own.
-            if (!mixin.usageMessage().optionListHeading().isEmpty()) {
-                own.removeIf(option -> mixin.optionsMap().containsKey(option.longestName()));
-                groups.append(group(mixin));
-            }
-        });
+        modes().forEach(modes -> own.removeAll(modes.options()));
+        // A group without a heading is the tool's own.
+        List<CommandSpec> groups = commandSpec().mixins().values().stream()
+                .filter(mixin -> !mixin.usageMessage().optionListHeading().isEmpty())
+                .sorted(Comparator.comparingInt(
+                        mixin -> SHARED_GROUPS.indexOf(mixin.usageMessage().optionListHeading())))
+                .toList();
+        groups.forEach(mixin -> own.removeIf(option -> mixin.optionsMap().containsKey(option.longestName())));
         own.sort(Comparator.comparingInt(HelpPage::rank));
-        return list(own) + groups;
+        return list(own) + groups.stream().map(this::group).collect(Collectors.joining());
+    }
+
+    /** Puts the modes before the heading of the options. */
+    @Override
+    public String optionListHeading(Object... parameters) {
+        return modes().map(modes -> createHeading("%n" + modes.heading()) + list(modes.options()))
+                        .collect(Collectors.joining())
+                + super.optionListHeading(parameters);
+    }
+
+    private Stream<ArgGroupSpec> modes() {
+        return commandSpec().argGroups().stream().filter(group -> group.heading() != null);
     }
 
     /** Puts the common options first, and --help and --version last. */

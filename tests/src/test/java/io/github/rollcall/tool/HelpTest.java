@@ -65,6 +65,25 @@ class HelpTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"ElbPresence", "EtcdAwsCluster"})
+    void theModesComeFirstAndTheSharedGroupsLast(String script) {
+        String help = InProcess.script(script).args("--help").run().out();
+
+        assertThat(help.lines().filter(line -> line.matches("\\S.*:")))
+                .containsSubsequence(
+                        "Options:",
+                        "Instance lifecycle:",
+                        "Checking the set-up:",
+                        "Monitoring:",
+                        "This instance:",
+                        "AWS:")
+                .endsWith("Log:", "Exit codes:");
+        String mode = script.equals("ElbPresence") ? "  --status " : "  --watch  ";
+        assertThat(help).containsSubsequence("\nModes (default: ", mode, "\nOptions:");
+        assertThat(help.substring(help.indexOf("\nOptions:"))).doesNotContainPattern("(?m)^ {0,6}" + mode);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "ElbPresence, --drain-timout=5s, --drain-timeout",
         "ElbPresence, --alb, --target-group",
