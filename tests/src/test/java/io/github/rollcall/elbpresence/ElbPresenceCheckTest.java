@@ -249,6 +249,9 @@ class ElbPresenceCheckTest {
                     assertThat(row.result()).isEqualTo(result);
                     assertThat(row.detail()).startsWith("attached to the Auto Scaling group fleet");
                 });
+        assertThat(report.with("warning"))
+                .filteredOn(row -> row.check().endsWith(" attachment"))
+                .allSatisfy(row -> assertThat(row.remedy()).contains("remove only ELB", "AutoScaling.1"));
         assertThat(report.row("tg/loose attachment").result()).isEqualTo("ok");
         assertThat(report.row("tg/loose attachment").detail()).startsWith("not attached");
         assertThat(aws.calls("DescribeAutoScalingInstances")).hasSize(1);

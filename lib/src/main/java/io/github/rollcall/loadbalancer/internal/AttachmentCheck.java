@@ -41,7 +41,8 @@ public final class AttachmentCheck {
             return usesElbHealthChecks
                     ? Finding.warning(
                             attachment + ", which uses ELB health checks and may replace a deregistered instance",
-                            "set the group's health check type to EC2, or see 'Attached target groups' in docs/lifecycle.md")
+                            "remove only ELB from the group's health check types, which makes Security Hub's control"
+                                    + " AutoScaling.1 fail, or see 'Attached target groups' in docs/lifecycle.md")
                     : Finding.ok(attachment + ", which does not use ELB health checks");
         }
     }
