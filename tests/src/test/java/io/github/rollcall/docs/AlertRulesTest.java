@@ -50,10 +50,12 @@ class AlertRulesTest {
     void everyAlertIsTriedAndHasARunbook(String name) throws Exception {
         String tests = Files.readString(RULES.resolve(name + ".test.yml"));
         String rules = Files.readString(RULES.resolve(name + ".yml"));
-        for (MatchResult alert : Pattern.compile("- alert: (\\w+)([^-]|-(?! alert:))*")
+        List<MatchResult> alerts = Pattern.compile("- alert: (\\w+)([^-]|-(?! alert:))*")
                 .matcher(rules)
                 .results()
-                .toList()) {
+                .toList();
+        assertThat(alerts).isNotEmpty();
+        for (MatchResult alert : alerts) {
             assertThat(tests).contains("alertname: " + alert.group(1));
             assertThat(alert.group()).contains("runbook: \"");
         }

@@ -100,6 +100,15 @@ class SystemdUnitsTest {
     }
 
     @Test
+    void bothUnitsThatFollowAServiceHaveTheSameStopProgram() throws IOException {
+        List<String> program = UnitFile.shipped("elb-presence@.service").words("ExecStop");
+
+        assertThat(program).anyMatch(word -> word.contains("kill -KILL $MAINPID"));
+        assertThat(UnitFile.shipped("lbmanager-announce@.service").words("ExecStop"))
+                .isEqualTo(program);
+    }
+
+    @Test
     void etcdStartsOnGravitonAndAfterACertificateThatCameLate() throws IOException {
         install("etcd-aws-cluster", "/usr/local/bin");
 
