@@ -53,6 +53,11 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
     /** To be written without any memory. */
     private static final byte[] LAST_WORDS = ("error: " + OUT_OF_MEMORY + "\n").getBytes(StandardCharsets.UTF_8);
 
+    static {
+        // This must run before a tool's main method and constructor, which read the environment.
+        LaunchMechanism.choose();
+    }
+
     @Mixin
     private final LogOptions logging;
 
@@ -74,7 +79,6 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
 
     /** Runs the tool and ends the process with its exit code. */
     public static void main(Tool tool, String... args) {
-        LaunchMechanism.choose();
         CallerEnvironment.applyNetworkProperties();
         int code = ExitCode.SOFTWARE;
         // As etcd's and Docker's own commands write, whatever the locale: names and keys are UTF-8, and so is JSON.

@@ -16,7 +16,10 @@ public final class LaunchMechanism {
 
     private LaunchMechanism() {}
 
-    /** Selects {@code FORK} if it is safe and the user has selected nothing. The JDK reads the choice when it starts its first process. */
+    /**
+     * Selects {@code FORK} if it is safe and the user has selected nothing. The JDK reads the choice only once. JDK 17 does so when it
+     * starts its first process, but JDK 25 already does so at the first call of {@link System#getenv}.
+     */
     public static void choose() {
         if (System.getProperty(PROPERTY) == null && canFork(Runtime.version().feature(), OVERCOMMIT_MODE)) {
             System.setProperty(PROPERTY, "FORK");

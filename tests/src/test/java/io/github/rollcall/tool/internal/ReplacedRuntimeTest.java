@@ -33,6 +33,8 @@ class ReplacedRuntimeTest {
     @Command(name = "parent")
     static final class Parent extends Tool {
         public static void main(String... args) {
+            // The tools read the environment first, in AwsClients.prepare.
+            var unused = System.getenv();
             Tool.main(new Parent(), args);
         }
 
