@@ -3,6 +3,7 @@ package io.github.rollcall.aws.internal.s3;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -49,7 +50,15 @@ public record FileRange(FileChannel file, long start, long length) {
     /** Writes bytes at an offset within the range. */
     void write(long offset, ByteBuffer bytes) throws IOException {
         for (long position = start + offset; bytes.hasRemaining(); ) {
+            checkNotInterrupted();
             position += file.write(bytes, position);
+        }
+    }
+
+    /** The SDK ends an attempt with an interrupt. Using the file after an interrupt would close it for the next attempt too. */
+    private static void checkNotInterrupted() throws InterruptedIOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("interrupted");
         }
     }
 
@@ -69,6 +78,7 @@ public record FileRange(FileChannel file, long start, long length) {
                 if (offset == length) {
                     return -1;
                 }
+                checkNotInterrupted();
                 int count = file.read(
                         ByteBuffer.wrap(bytes, from, (int) Math.min(wanted, length - offset)), start + offset);
                 if (count < 0) {

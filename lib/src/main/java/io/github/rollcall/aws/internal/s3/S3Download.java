@@ -1,9 +1,13 @@
 package io.github.rollcall.aws.internal.s3;
 
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -44,7 +48,13 @@ final class S3Download {
             PartProgress progress = new PartProgress(counter);
             return s3.getObject(request, (response, body) -> receive(response, body, part, progress));
         });
-        return failures.stream().flatMap(Optional::stream).findFirst();
+        Optional<IOException> failure =
+                failures.stream().flatMap(Optional::stream).findFirst();
+        // A timeout that expires during a write closes the file. That is no fault of the disk.
+        if (failure.isPresent() && failure.get() instanceof ClosedChannelException) {
+            throw new RollcallException(ExitCode.TEMPORARY, "the download timed out", failure.get());
+        }
+        return failure;
     }
 
     /** A foreign response is a transfer failure. It must not be mistaken for a damaged object. */
@@ -70,6 +80,8 @@ final class S3Download {
             }
             try {
                 part.write(offset, ByteBuffer.wrap(buffer, 0, count));
+            } catch (InterruptedIOException e) {
+                throw RetryableException.create("the download was interrupted", e);
             } catch (IOException e) {
                 return Optional.of(e);
             }
