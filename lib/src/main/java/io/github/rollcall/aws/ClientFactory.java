@@ -5,6 +5,7 @@ import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.AwsFiles;
 import io.github.rollcall.aws.internal.credentials.SdkProfileGuard;
 import io.github.rollcall.aws.internal.credentials.StandardEndpoints;
+import io.github.rollcall.tool.internal.HeapLimit;
 import io.github.rollcall.tool.internal.TlsSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +42,9 @@ final class ClientFactory {
      * This is the read timeout of the AWS CLI.
      */
     private static final int MULTIPART_READ_MILLIS = 60_000;
+
+    /** An attempt is aborted if it cannot send any of its body for this long, or for the timeout if that is longer. */
+    private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
 
     private final AwsClients.Settings settings;
     private final AwsConfiguration configuration;
@@ -157,12 +161,14 @@ final class ClientFactory {
 
     private static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C connected(
             B builder, Duration timeout, ProxyVariables proxies) {
+        Duration stallLimit = timeout.compareTo(STALL_LIMIT) > 0 ? timeout : STALL_LIMIT;
         // The SDK's default sets up TLS even for http URLs, and interprets NO_PROXY differently from the AWS CLI.
-        return builder.httpClient(BulkHttpClient.create(url -> connection(url, timeout, proxies)))
+        return builder.httpClient(
+                        new BulkHttpClient(url -> connection(url, timeout, proxies), HeapLimit.OWN, stallLimit))
                 .build();
     }
 
-    private static HttpURLConnection connection(URI url, Duration timeout, ProxyVariables proxies) {
+    static HttpURLConnection connection(URI url, Duration timeout, ProxyVariables proxies) {
         try {
             HttpURLConnection connection = proxies.open(url);
             TlsSockets.useFor(connection);

@@ -8,6 +8,7 @@
  *       {@code S3BackupStoreTest}, {@code S3StoreTest}.
  *   <li>Which failures of AWS are transient, and which responses are not from AWS: {@code AwsErrors}, {@code AnswerCheck}.
  *       Tested by {@code AwsErrorsTest}, {@code AwsClientsTest}.
+ *   <li>Every call to a quiet peer ends: {@code ClientFactory}, {@code WatchedUpload}. Tested by {@code QuietAwsTest}.
  *   <li>An incomplete response of Auto Scaling is unknown: {@code AutoScalingReader}. Tested by {@code AutoScalingReaderTest}.
  *   <li>A source of credentials that fails is not replaced by another: {@code CredentialChain}. Tested by
  *       {@code CredentialsTest}.

@@ -5,6 +5,10 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
@@ -15,10 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The socket factory that all HTTPS requests share. It creates the sockets of the JVM's default factory, so the JVM's trust store,
- * protocol versions and host name checks apply. It only sets the order of {@link KeyExchange}. Thread-safe.
+ * protocol versions and host name checks apply. It sets the order of {@link KeyExchange}, and lets a blocked socket be closed.
+ * Thread-safe.
  */
 @NullMarked
 public final class TlsSockets extends SSLSocketFactory {
+    /** The sockets that may still be open. The JDK does not reveal which of them a connection uses. */
+    private static final Set<Socket> SOCKETS = Collections.newSetFromMap(new WeakHashMap<>());
+
     private static @Nullable TlsSockets shared;
 
     private final SSLSocketFactory standard;
@@ -48,6 +56,25 @@ public final class TlsSockets extends SSLSocketFactory {
     }
 
     /**
+     * Limits how long closing any of the existing sockets waits for its peer. Call this before aborting a request from another thread.
+     * Otherwise {@link SSLSocket#close} waits for a blocked write without a limit.
+     *
+     * <p>Sockets do not have this option from the start, because Linux then makes every close wait for the peer's acknowledgement.
+     * The value 0 would discard the unsent data of other requests.
+     */
+    public static void limitClosingTime() {
+        synchronized (SOCKETS) {
+            for (Socket socket : SOCKETS) {
+                try {
+                    socket.setSoLinger(true, 1);
+                } catch (SocketException e) {
+                    // The socket is already closed.
+                }
+            }
+        }
+    }
+
+    /**
      * The JDK reuses a connection only for the same factory object. Without this lock, two threads can each create a default
      * factory. A script may also replace the default factory.
      */
@@ -65,6 +92,9 @@ public final class TlsSockets extends SSLSocketFactory {
             if (KeyExchange.reorder(parameters)) {
                 tls.setSSLParameters(parameters);
             }
+        }
+        synchronized (SOCKETS) {
+            SOCKETS.add(socket);
         }
         return socket;
     }
