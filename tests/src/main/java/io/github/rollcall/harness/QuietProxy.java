@@ -1,5 +1,6 @@
 package io.github.rollcall.harness;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,11 +10,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A TCP proxy whose connections go quiet without a reset, as on a network that drops packets or behind a frozen process. It does not
@@ -41,6 +44,8 @@ public final class QuietProxy implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Link> links = new CopyOnWriteArrayList<>();
     private volatile URI server;
+    private volatile boolean isHttpProxy;
+    private volatile long bytesPerSecond = UNLIMITED;
     private volatile Plan plan = Plan.WORKING;
 
     private QuietProxy(URI server) {
@@ -65,6 +70,12 @@ public final class QuietProxy implements AutoCloseable {
         return URI.create(server.getScheme() + "://" + server.getHost() + ":" + listener.getLocalPort());
     }
 
+    /** Makes this an HTTP proxy, and returns its URL for a proxy variable. Every request and tunnel goes to the server. */
+    public URI asHttpProxy() {
+        isHttpProxy = true;
+        return URI.create("http://127.0.0.1:" + listener.getLocalPort());
+    }
+
     /** Accepts new connections and never responds. */
     public QuietProxy neverRespond() {
         return stopInRequest(0);
@@ -85,6 +96,12 @@ public final class QuietProxy implements AutoCloseable {
     /** Lets each new connection work after a delay, as with a slow handshake. */
     public QuietProxy respondAfter(Duration delay) {
         plan = new Plan(UNLIMITED, UNLIMITED, delay);
+        return this;
+    }
+
+    /** Limits the rate of each connection in each direction, as on a slow link that keeps moving. */
+    public QuietProxy limitRate(long bytesEachSecond) {
+        bytesPerSecond = bytesEachSecond;
         return this;
     }
 
@@ -168,11 +185,27 @@ public final class QuietProxy implements AutoCloseable {
                 client.setTcpNoDelay(true);
                 upstream.setTcpNoDelay(true);
                 upstream.connect(new InetSocketAddress(target.getHost(), target.getPort()));
+                if (isHttpProxy && target.getScheme().equals("https")) {
+                    acceptTunnel();
+                }
                 threads.execute(() -> forward(upstream, client, behaviour.responseBytes()));
                 forward(client, upstream, behaviour.requestBytes());
             } catch (IOException | InterruptedException e) {
                 close();
             }
+        }
+
+        /** Confirms a CONNECT request. A request without TLS needs no handling, because a server accepts an absolute URL. */
+        private void acceptTunnel() throws IOException {
+            StringBuilder head = new StringBuilder();
+            while (head.indexOf("\r\n\r\n") < 0) {
+                int next = client.getInputStream().read();
+                if (next < 0) {
+                    throw new EOFException();
+                }
+                head.append((char) next);
+            }
+            client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         }
 
         private void forward(Socket from, Socket to, long limit) {
@@ -191,9 +224,10 @@ public final class QuietProxy implements AutoCloseable {
                     }
                     out.write(buffer, 0, count);
                     left -= count;
+                    TimeUnit.MILLISECONDS.sleep(count * 1000L / bytesPerSecond);
                 }
                 quiet = true;
-            } catch (IOException e) {
+            } catch (IOException | InterruptedException e) {
                 if (!quiet) {
                     close();
                 }
