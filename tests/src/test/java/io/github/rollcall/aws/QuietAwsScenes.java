@@ -63,6 +63,9 @@ final class QuietAwsScenes {
     /** This is more than the kernel's buffers hold, so that writing it blocks. */
     private static final int UPLOAD_BYTES = 6 << 20;
 
+    /** An upload that need not block has this size, which is still sent in large blocks. */
+    private static final int CHEAP_UPLOAD_BYTES = 200 * 1024;
+
     /** Every response is at least this long, so that half of it is far beyond the TLS handshake. */
     private static final String PADDING = "x".repeat(64 * 1024);
 
@@ -167,51 +170,50 @@ final class QuietAwsScenes {
             for (Fault fault : Fault.values()) {
                 // A query to EC2 never reuses a connection.
                 if (call != Call.EC2_QUERY || fault != Fault.ESTABLISHED_CONNECTION_GOES_QUIET) {
-                    start(
-                            call + " " + fault,
-                            route,
-                            peer -> failAndRecover(peer.proxy(), call, fault, action(call, peer)));
+                    start(call + " " + fault, route, peer -> failAndRecover(peer, call, fault));
                 }
             }
         }
         start("the stall limit is named", route, peer -> {
             peer.proxy().stopInRequest(Call.UPLOAD.middle);
-            awaitFailure("the upload made no progress for 2s", upload(peer, 64, TIMEOUT, NEVER));
+            awaitFailure("the upload made no progress for 2s", upload(peer, UPLOAD_BYTES, 64, TIMEOUT, NEVER));
         });
         start("the SDK's timeout ends a blocked write", route, peer -> {
             peer.proxy().stopInRequest(Call.UPLOAD.middle);
             do {
-                awaitFailure("AWS did not respond", upload(peer, 64, NEVER, TIMEOUT.multipliedBy(2)));
+                awaitFailure("AWS did not respond", upload(peer, UPLOAD_BYTES, 64, NEVER, TIMEOUT.multipliedBy(2)));
             } while (peer.proxy().quietConnections() == 0);
         });
     }
 
-    /** Uses the real limits. The timeout of the attempt is 156 seconds, and has another message. */
+    /** Uses the real limits. The timeout of a whole attempt is longer, and has another message. */
     private void startLongForms(Route route) {
-        int size = 24 << 20;
-        start("a stalled upload", route, peer -> {
+        start("a stalled upload in two parts", route, peer -> {
             S3Bucket bucket = bucket(peer.clients(Duration.ofSeconds(50)));
-            Action upload = () -> withFile(size, file -> bucket.upload("object", file, Map.of(), bytes -> {}));
+            Action upload = () -> withFile(48 << 20, file -> bucket.upload("object", file, Map.of(), bytes -> {}));
             peer.proxy().stopInRequest(1 << 20);
-            assertThat(temporaryFailure(upload).orElseThrow()).contains("the upload made no progress for 1m");
+            assertThat(temporaryFailure(upload).orElseThrow()).contains("the upload made no progress for 60s");
             peer.proxy().heal();
             upload.run();
         });
         start("a slow upload", route, peer -> {
             S3Bucket bucket = bucket(peer.clients(Duration.ofSeconds(50)));
             peer.proxy().limitRate(256 * 1024);
-            withFile(size, file -> bucket.upload("object", file, Map.of(), bytes -> {}));
+            withFile(24 << 20, file -> bucket.upload("object", file, Map.of(), bytes -> {}));
             assertThat(peer.proxy().connections()).isEqualTo(1);
         });
     }
 
     /** The loops repeat a step that a busy machine has delayed beyond the short timeout. */
-    private static void failAndRecover(QuietProxy proxy, Call call, Fault fault, Action action) throws IOException {
+    private void failAndRecover(Peer peer, Call call, Fault fault) throws IOException {
+        QuietProxy proxy = peer.proxy();
+        Action action = action(call, peer, CHEAP_UPLOAD_BYTES);
+        Action failing = fault == Fault.STOPS_IN_RESPONSE ? action : action(call, peer, UPLOAD_BYTES);
         if (fault == Fault.ESTABLISHED_CONNECTION_GOES_QUIET) {
             do {
                 awaitSuccess(action);
                 proxy.silenceOpenConnections();
-            } while (temporaryFailure(action).isEmpty());
+            } while (temporaryFailure(failing).isEmpty());
         } else {
             switch (fault) {
                 case STOPS_IN_REQUEST -> proxy.stopInRequest(call.middle);
@@ -219,7 +221,7 @@ final class QuietAwsScenes {
                 default -> proxy.neverRespond();
             }
             do {
-                assertThat(temporaryFailure(action)).isPresent();
+                assertThat(temporaryFailure(failing)).isPresent();
             } while (proxy.quietConnections() == 0);
             proxy.heal();
         }
@@ -251,7 +253,7 @@ final class QuietAwsScenes {
         }
     }
 
-    private Action action(Call call, Peer peer) {
+    private Action action(Call call, Peer peer, int uploadBytes) {
         AwsClients clients = peer.clients(TIMEOUT);
         S3Bucket bucket = bucket(clients);
         String text = PADDING.substring(0, 2 * Call.API.middle);
@@ -271,8 +273,8 @@ final class QuietAwsScenes {
             case S3_READ ->
                 () -> assertThat(bucket.read("object").orElseThrow().text()).isEqualTo(PADDING);
             case S3_DOWNLOAD -> () -> withFile(PADDING.length(), file -> bucket.download("object", file, bytes -> {}));
-            case UPLOAD -> upload(peer, 64, TIMEOUT, NEVER);
-            case UPLOAD_WITH_SMALL_HEAP -> upload(peer, 16, TIMEOUT, NEVER);
+            case UPLOAD -> upload(peer, uploadBytes, 64, TIMEOUT, NEVER);
+            case UPLOAD_WITH_SMALL_HEAP -> upload(peer, uploadBytes, 16, TIMEOUT, NEVER);
         };
     }
 
@@ -281,7 +283,7 @@ final class QuietAwsScenes {
     }
 
     /** Uploads with the tools' HTTP client and connections, but with other limits. */
-    private Action upload(Peer peer, long heapMebibytes, Duration stallLimit, Duration attemptTimeout) {
+    private Action upload(Peer peer, int size, long heapMebibytes, Duration stallLimit, Duration attemptTimeout) {
         ProxyVariables proxies = new ProxyVariables(peer.environment());
         S3Client s3 = S3Client.builder()
                 .endpointOverride(peer.url())
@@ -298,7 +300,7 @@ final class QuietAwsScenes {
                         c -> c.apiCallAttemptTimeout(attemptTimeout).retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .build();
         return () -> {
-            RequestBody body = RequestBody.fromFile(zeros(UPLOAD_BYTES));
+            RequestBody body = RequestBody.fromFile(zeros(size));
             AwsErrors.translate(
                     () -> s3.putObject(request -> request.bucket("backups").key("object"), body));
         };
@@ -372,13 +374,19 @@ final class QuietAwsScenes {
                 exchange.sendResponseHeaders(200, -1);
                 return;
             }
-            String text = exchange.getRequestMethod().equals("GET")
-                    ? PADDING
-                    : "<DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancerDescriptions/>"
-                            + "<NextMarker>" + PADDING + "</NextMarker>"
-                            + "</DescribeLoadBalancersResult></DescribeLoadBalancersResponse>";
+            String text = exchange.getRequestMethod().equals("GET") ? PADDING : document(exchange.getRequestURI());
             exchange.sendResponseHeaders(200, text.length());
             exchange.getResponseBody().write(text.getBytes(StandardCharsets.US_ASCII));
         }
+    }
+
+    private static String document(URI request) {
+        if (request.getQuery() == null) {
+            return "<DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancerDescriptions/><NextMarker>"
+                    + PADDING + "</NextMarker></DescribeLoadBalancersResult></DescribeLoadBalancersResponse>";
+        }
+        return request.getQuery().contains("uploadId=")
+                ? "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>"
+                : "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>";
     }
 }
