@@ -38,7 +38,7 @@ public final class EtcdConnection implements AutoCloseable {
     private static final int LEASE_WORKERS = 16;
 
     private final Duration timeout;
-    private final EtcdEndpoints endpoints;
+    private final EtcdCalls calls;
     private final Client client;
     /** Logged once for all that use this connection. */
     private final OutageLog unreachable = new OutageLog(Log.of("etcd"));
@@ -74,11 +74,12 @@ public final class EtcdConnection implements AutoCloseable {
             // What is wrong with the files is told at once.
             tls.grpcContext();
         }
-        this.endpoints = new EtcdEndpoints(urls, tls, login, threads, timeout, requireLeader, channel -> {});
+        this.calls = new EtcdCalls(
+                urls, new EtcdChannels.Settings(tls, threads, timeout, channel -> {}), login, requireLeader);
         this.client = Client.builder()
                 // Required, and not used: the interceptor has the connections. Of an IPv6 URL jetcd makes no valid one.
                 .endpoints("http://127.0.0.1:2379")
-                .interceptors(List.of(endpoints))
+                .interceptors(List.of(calls))
                 .waitForReady(false)
                 .retryMaxAttempts(0)
                 .executorService(threads)
@@ -134,7 +135,7 @@ public final class EtcdConnection implements AutoCloseable {
     public void close() {
         closed = true;
         client.close();
-        endpoints.close();
+        calls.close();
         threads.shutdownNow();
     }
 
@@ -148,21 +149,21 @@ public final class EtcdConnection implements AutoCloseable {
     /** Asks and waits for the answer: {@code etcd.ask(c -> c.getKVClient().get(key))}. */
     <T> T ask(Function<Client, Future<T>> question) {
         for (int attempt = 1; ; attempt++) {
-            String token = endpoints.token();
+            Optional<String> token = calls.login.token();
             try {
-                T answer = EtcdEndpoints.await(question.apply(client), timeout);
+                T answer = EtcdCalls.await(question.apply(client), timeout);
                 if (answer instanceof Response response && response.getHeader().getClusterId() == 0) {
                     throw new RollcallException(
                             ExitCode.UNAVAILABLE,
-                            "the server at " + endpoints.names() + " does not provide etcd's v3 API");
+                            "the server at " + calls.endpoints.names() + " does not provide etcd's v3 API");
                 }
                 unreachable.recovered();
                 return answer;
             } catch (ExecutionException | TimeoutException | RuntimeException | Error e) {
                 RollcallException failure = failure(e);
-                boolean isForAnother = EtcdErrors.isNotDone(e) && attempt < endpoints.addresses();
+                boolean isForAnother = EtcdErrors.isNotDone(e) && attempt < calls.endpoints.addresses();
                 boolean isAgain = isForAnother
-                        || attempt <= endpoints.addresses() && endpoints.logIn(failure.getMessage(), token);
+                        || attempt <= calls.endpoints.addresses() && calls.login.renewAfter(failure, token);
                 if (!isAgain) {
                     throw failure;
                 }
@@ -172,7 +173,7 @@ public final class EtcdConnection implements AutoCloseable {
 
     /** The same for what jetcd's client has no method for. */
     <Q, A> A ask(MethodDescriptor<Q, A> method, Q question) {
-        return ask(c -> endpoints.ask(method, question, timeout));
+        return ask(c -> calls.send(method, question, timeout));
     }
 
     /** What a failed call, or watch, comes to. @throws Error where it failed by that, in this process */
@@ -183,7 +184,7 @@ public final class EtcdConnection implements AutoCloseable {
         }
         return closed
                 ? new RollcallException(ExitCode.UNAVAILABLE, "the connection to etcd is closed", problem)
-                : EtcdErrors.of(problem, endpoints.names(), timeout);
+                : EtcdErrors.of(problem, calls.endpoints.names(), timeout);
     }
 
     /** Logs, once for all, that etcd does not answer, or does not write; until {@link #wrote} or any answer at all. */

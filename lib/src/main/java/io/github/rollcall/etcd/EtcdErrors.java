@@ -1,7 +1,6 @@
 package io.github.rollcall.etcd;
 
 import io.etcd.jetcd.common.exception.EtcdException;
-import io.github.rollcall.etcd.EtcdEndpoints.CallFailure;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;

@@ -33,6 +33,7 @@ import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -83,8 +84,8 @@ public final class EtcdMaintenance implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
     private final AtomicInteger runningSnapshots = new AtomicInteger();
     private final SnapshotBuffers buffers = new SnapshotBuffers(HeapLimit.OWN);
-    private final Supplier<EtcdEndpoints> connector;
-    private final EtcdEndpoints endpoint;
+    private final Supplier<EtcdCalls> connector;
+    private final EtcdCalls endpoint;
 
     /**
      * Prepares a connection, which is opened by the first call.
@@ -98,7 +99,8 @@ public final class EtcdMaintenance implements AutoCloseable {
         this.timeout = timeout;
         PemFiles tls = new PemFiles(options.trust(), options.certificate(), options.key());
         PasswordAuthentication login = options.login();
-        this.connector = () -> new EtcdEndpoints(List.of(member), tls, login, threads, timeout, false, buffers::useFor);
+        EtcdChannels.Settings settings = new EtcdChannels.Settings(tls, threads, timeout, buffers::useFor);
+        this.connector = () -> new EtcdCalls(List.of(member), settings, login, false);
         this.endpoint = connector.get();
     }
 
@@ -186,7 +188,7 @@ public final class EtcdMaintenance implements AutoCloseable {
                 .withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .withExecutor(Runnable::run);
         ClientCall<SnapshotRequest, SnapshotResponse> call =
-                endpoint.interceptCall(MaintenanceGrpc.getSnapshotMethod(), limited, null);
+                endpoint.newCall(MaintenanceGrpc.getSnapshotMethod(), limited);
         runningSnapshots.incrementAndGet();
         try {
             SnapshotPipe.transfer(call, out, buffers);
@@ -209,21 +211,21 @@ public final class EtcdMaintenance implements AutoCloseable {
             return call(endpoint, method, request, limit);
         }
         // A snapshot that is written slowly blocks its connection.
-        try (EtcdEndpoints spare = connector.get()) {
+        try (EtcdCalls spare = connector.get()) {
             return call(spare, method, request, limit);
         }
     }
 
-    private <Q, A> A call(EtcdEndpoints connection, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+    private <Q, A> A call(EtcdCalls connection, MethodDescriptor<Q, A> method, Q request, Duration limit) {
         for (int attempt = 1; ; attempt++) {
-            String token = connection.token();
+            Optional<String> token = connection.login.token();
             long start = System.nanoTime();
             try {
-                return EtcdEndpoints.await(connection.ask(method, request, limit), limit);
+                return EtcdCalls.await(connection.send(method, request, limit), limit);
             } catch (ExecutionException | TimeoutException e) {
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                 RollcallException failure = failure(e, elapsed.compareTo(limit) < 0 ? elapsed : limit);
-                if (attempt > 1 || !connection.logIn(String.valueOf(failure.getMessage()), token)) {
+                if (attempt > 1 || !connection.login.renewAfter(failure, token)) {
                     throw failure;
                 }
             }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -145,16 +146,12 @@ class EtcdEndpointsTest extends EtcdScene {
             new Thread(task, "the connection's own").start();
         };
         PasswordAuthentication login = new PasswordAuthentication("root", new char[0]);
-        EtcdEndpoints endpoints = closed(new EtcdEndpoints(
-                List.of(etcd().url()),
-                new PemFiles(null, null, null),
-                login,
-                oneThread,
-                Duration.ofSeconds(1),
-                false,
-                channel -> {}));
+        EtcdChannels.Settings settings = new EtcdChannels.Settings(
+                new PemFiles(null, null, null), oneThread, Duration.ofSeconds(1), channel -> {});
+        EtcdCalls calls = closed(new EtcdCalls(List.of(etcd().url()), settings, login, false));
+        RollcallException refusal = new RollcallException(ExitCode.REFUSED, "etcdserver: invalid auth token");
 
-        assertThat(CompletableFuture.supplyAsync(() -> endpoints.logIn("invalid auth token", null)))
+        assertThat(CompletableFuture.supplyAsync(() -> calls.login.renewAfter(refusal, Optional.empty())))
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
                 .withMessageContaining(EtcdErrors.LATE);

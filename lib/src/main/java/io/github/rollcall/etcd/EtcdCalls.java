@@ -1,0 +1,158 @@
+package io.github.rollcall.etcd;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.github.rollcall.etcd.EtcdEndpoints.Turn;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import java.net.PasswordAuthentication;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each call to the endpoint that {@link EtcdEndpoints} chooses, over a connection of {@link EtcdChannels}, with a deadline and
+ * with the token of {@link EtcdLogin}. It repeats no call. Thread-safe.
+ *
+ * <p>This interceptor replaces jetcd's channel, which is never used. jetcd would also choose a learner or a member without a leader.
+ * Its event loop ends a second after the last call, and an exiting JVM waits 0.3 s for that thread.
+ */
+@NullMarked
+final class EtcdCalls implements ClientInterceptor, AutoCloseable {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** With this header, a member without a leader returns an error instead of waiting for one. */
+    private static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    final EtcdEndpoints endpoints;
+    final EtcdLogin login;
+
+    private final EtcdChannels channels;
+    private final Duration timeout;
+    private final boolean requireLeader;
+
+    /**
+     * Prepares the calls. The first call opens a connection.
+     *
+     * @param user null if no password is configured
+     * @param requireLeader whether a member without a leader refuses calls
+     */
+    EtcdCalls(
+            List<URI> urls,
+            EtcdChannels.Settings settings,
+            @Nullable PasswordAuthentication user,
+            boolean requireLeader) {
+        this.endpoints = new EtcdEndpoints(urls);
+        this.channels = new EtcdChannels(endpoints, settings);
+        this.timeout = settings.timeout();
+        this.requireLeader = requireLeader;
+        this.login = new EtcdLogin(user, this::authenticate);
+    }
+
+    /** Starts a call for which jetcd's client has no method. */
+    <Q, A> Future<A> send(MethodDescriptor<Q, A> method, Q request, Duration limit) {
+        CallOptions timed = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+        return ClientCalls.futureUnaryCall(newCall(method, timed), request);
+    }
+
+    /** Waits for a response a little longer than the call's deadline, because gRPC needs a free thread to report that deadline. */
+    static <A> A await(Future<A> response, Duration limit) throws ExecutionException, TimeoutException {
+        try {
+            return response.get(limit.toMillis() + 500, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RollcallException(ExitCode.TEMPORARY, "the request to etcd was interrupted", e);
+        }
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel unused) {
+        // The renewal of a lease is also a stream, but it has only one response.
+        boolean needsDeadline = !"Watch".equals(method.getBareMethodName()) && options.getDeadline() == null;
+        return newCall(
+                method, needsDeadline ? options.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS) : options);
+    }
+
+    /** Creates a call. If it fails, the cause of its status is a {@link CallFailure}. */
+    <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+        Turn turn = endpoints.current();
+        ManagedChannel channel = channels.of(turn);
+        return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                login.token().ifPresent(token -> headers.put(TOKEN, token));
+                if (requireLeader) {
+                    headers.put(HAS_LEADER, "true");
+                }
+                Listener<A> outcome = new SimpleForwardingClientCallListener<>(listener) {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.isOk()) {
+                            endpoints.reportServing(turn.url());
+                        }
+                        boolean wasSent = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
+                        super.onClose(status.isOk() ? status : failed(turn, channel, wasSent, status), trailers);
+                    }
+                };
+                super.start(outcome, headers);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+
+    /** Sends the next call elsewhere if that can help, and returns the status to report. */
+    private Status failed(Turn turn, ManagedChannel channel, boolean wasSent, Status status) {
+        URI url = turn.url();
+        String reason = wasSent ? EtcdErrors.words(status) : EtcdErrors.wordsOfUnsent(status);
+        boolean cannotServe = EtcdErrors.isUnable(reason);
+        boolean isUnavailable = status.getCode() == Status.Code.UNAVAILABLE;
+        boolean hasTimedOut = status.getCode() == Status.Code.DEADLINE_EXCEEDED || EtcdErrors.isLate(status);
+        if (cannotServe || isUnavailable || hasTimedOut) {
+            // This comes first, because another call would otherwise connect to the same address again.
+            endpoints.moveOn(turn);
+            // A slow connection, such as one with a long TLS handshake, is kept unless the name has another address.
+            if ((isUnavailable && !EtcdErrors.isEtcds(reason)) || endpoints.addressesOf(url) > 1) {
+                channels.retire(url, channel);
+            }
+            if (!channels.isClosed() && (cannotServe || !wasSent)) {
+                endpoints.reportSkipped(url, reason);
+            }
+        }
+        CallFailure failure = new CallFailure(url, wasSent && !cannotServe, reason, status.getCause());
+        return status.withDescription(reason).withCause(failure);
+    }
+
+    private String authenticate(AuthenticateRequest request) {
+        // A member without a quorum cannot complete a login, so a long wait for it would be useless.
+        Duration limit = requireLeader ? EtcdLogin.TIMEOUT : timeout;
+        try {
+            return await(send(AuthGrpc.getAuthenticateMethod(), request, limit), limit)
+                    .getToken();
+        } catch (ExecutionException | TimeoutException e) {
+            throw EtcdErrors.of(e, endpoints.names(), limit);
+        }
+    }
+}

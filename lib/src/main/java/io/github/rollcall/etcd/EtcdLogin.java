@@ -1,0 +1,95 @@
+package io.github.rollcall.etcd;
+
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.github.rollcall.tool.RollcallException;
+import java.net.PasswordAuthentication;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Obtains and keeps the token of a user with a password. Thread-safe.
+ *
+ * <p>A token expires after five minutes without use, and some tokens are lost when etcd restarts. jetcd renews a token only for some
+ * of its calls, and not for changes of members.
+ */
+@NullMarked
+final class EtcdLogin {
+    /**
+     * etcd checks one password at a time, needs 0.1 s of CPU time for each, and also completes the logins that were cancelled. With the
+     * deadline of an ordinary call, many clients that log in together would keep each other out indefinitely.
+     */
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private sealed interface State {
+        /** Calls carry no token, so etcd identifies the caller by its certificate, if any. */
+        record LoggedOut() implements State {}
+
+        record LoggedIn(String token) implements State {}
+
+        /** etcd has rejected the login. It is not tried again for {@link #TIMEOUT}, because each attempt costs etcd CPU time. */
+        record Rejected(RollcallException failure, long nanoTime) implements State {}
+    }
+
+    private final @Nullable PasswordAuthentication user;
+    private final Function<AuthenticateRequest, String> authenticate;
+    private volatile State state = new State.LoggedOut();
+
+    /**
+     * Creates a login, which makes no request yet.
+     *
+     * @param user null if no password is configured
+     * @param authenticate sends the request and returns the token, or throws a {@link RollcallException}
+     */
+    EtcdLogin(@Nullable PasswordAuthentication user, Function<AuthenticateRequest, String> authenticate) {
+        this.user = user;
+        this.authenticate = authenticate;
+    }
+
+    /** Returns the token that calls carry now. */
+    Optional<String> token() {
+        return state instanceof State.LoggedIn loggedIn ? Optional.of(loggedIn.token()) : Optional.empty();
+    }
+
+    /**
+     * Logs in if a new token can repair a failed call, unless another thread has obtained one since.
+     *
+     * @param sent the result of {@link #token()} before the call
+     * @return true if the call should be repeated
+     * @throws RollcallException if the login fails
+     */
+    synchronized boolean renewAfter(RollcallException failure, Optional<String> sent) {
+        String words = failure.problem();
+        boolean isRefused = words.contains("invalid auth token")
+                || words.contains("revision of auth store is old")
+                || (sent.isEmpty() && (words.contains("user name is empty") || words.contains("permission denied")));
+        if (user == null || !isRefused) {
+            return false;
+        }
+        if (state instanceof State.Rejected rejected && System.nanoTime() - rejected.nanoTime() < TIMEOUT.toNanos()) {
+            throw rejected.failure();
+        }
+        if (token().isEmpty() || token().equals(sent)) {
+            logIn(user);
+        }
+        return true;
+    }
+
+    private void logIn(PasswordAuthentication as) {
+        // etcd refuses a login that carries an unknown token.
+        state = new State.LoggedOut();
+        try {
+            state = new State.LoggedIn(authenticate.apply(AuthenticateRequest.newBuilder()
+                    .setName(as.getUserName())
+                    .setPassword(String.valueOf(as.getPassword()))
+                    .build()));
+        } catch (RollcallException e) {
+            if (!e.isTransient()) {
+                state = new State.Rejected(e, System.nanoTime());
+            }
+            throw e;
+        }
+    }
+}
