@@ -12,7 +12,6 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -95,7 +94,7 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
     /** Creates a call. If it fails, the cause of its status is a {@link CallFailure}. */
     <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
         Turn turn = endpoints.current();
-        ManagedChannel channel = channels.of(turn);
+        EtcdChannel channel = channels.of(turn);
         return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
@@ -124,7 +123,10 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
     }
 
     /** Sends the next call elsewhere if that can help, and returns the status to report. */
-    private Status failed(Turn turn, ManagedChannel channel, boolean wasSent, Status status) {
+    private Status failed(Turn turn, EtcdChannel channel, boolean wasSent, Status outcome) {
+        Status status = channel.hasTimedOut() && !wasSent
+                ? Status.DEADLINE_EXCEEDED.withDescription("the connection did not open in time")
+                : outcome;
         URI url = turn.url();
         String reason = wasSent ? EtcdErrors.words(status) : EtcdErrors.wordsOfUnsent(status);
         boolean cannotServe = EtcdErrors.isUnable(reason);

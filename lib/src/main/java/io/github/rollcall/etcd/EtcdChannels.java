@@ -14,6 +14,8 @@ import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -35,14 +37,26 @@ final class EtcdChannels implements AutoCloseable {
      * The settings of each new connection.
      *
      * @param timeout the deadline of an ordinary call
+     * @param openingLimit the time after which a connection that has not opened is dropped, unless the timeout is longer
      * @param tuning changes further settings
      */
-    record Settings(PemFiles tls, Executor threads, Duration timeout, Consumer<NettyChannelBuilder> tuning) {}
+    record Settings(
+            PemFiles tls,
+            Executor threads,
+            Duration timeout,
+            Duration openingLimit,
+            Consumer<NettyChannelBuilder> tuning) {
+        Settings(PemFiles tls, Executor threads, Duration timeout, Consumer<NettyChannelBuilder> tuning) {
+            this(tls, threads, timeout, OPENING_LIMIT, tuning);
+        }
+    }
+
+    private static final Duration OPENING_LIMIT = Duration.ofSeconds(20);
 
     private final EtcdEndpoints endpoints;
     private final Settings settings;
     private final EventLoopGroup eventLoop;
-    private final Map<URI, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<URI, EtcdChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     EtcdChannels(EtcdEndpoints endpoints, Settings settings) {
@@ -51,9 +65,10 @@ final class EtcdChannels implements AutoCloseable {
         this.eventLoop = new MultiThreadIoEventLoopGroup(1, settings.threads(), NioIoHandler.newFactory());
     }
 
-    /** Returns the connection to an endpoint, and creates it if there is none. */
-    ManagedChannel of(Turn turn) {
-        ManagedChannel channel = channels.computeIfAbsent(turn.url(), url -> open(turn));
+    /** Returns the connection to an endpoint, and creates it if there is no usable one. */
+    EtcdChannel of(Turn turn) {
+        EtcdChannel channel =
+                channels.compute(turn.url(), (url, known) -> known == null || known.hasTimedOut() ? open(turn) : known);
         if (closed) {
             channel.shutdownNow();
         }
@@ -61,7 +76,7 @@ final class EtcdChannels implements AutoCloseable {
     }
 
     /** Makes the next call to an endpoint use a new connection. Calls in progress can finish on the old one. */
-    void retire(URI url, ManagedChannel channel) {
+    void retire(URI url, EtcdChannel channel) {
         if (channels.remove(url, channel)) {
             channel.shutdown();
         }
@@ -74,12 +89,17 @@ final class EtcdChannels implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.values().forEach(EtcdChannel::shutdownNow);
         // The usual quiet period is not needed, because no further task arrives.
         eventLoop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(100);
     }
 
-    private ManagedChannel open(Turn turn) {
+    private EtcdChannel open(Turn turn) {
+        Duration limit = Collections.max(List.of(settings.openingLimit(), settings.timeout()));
+        return new EtcdChannel(build(turn), eventLoop, limit);
+    }
+
+    private ManagedChannel build(Turn turn) {
         URI url = turn.url();
         // With several endpoints, a dead host leaves half of a call's time for the next endpoint.
         Duration connectTimeout = settings.timeout().dividedBy(endpoints.hasSeveral() ? 2 : 1);
