@@ -1,6 +1,7 @@
 package io.github.rollcall.etcd;
 
 import io.etcd.jetcd.common.exception.EtcdException;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -53,16 +54,11 @@ final class EtcdErrors {
 
     private EtcdErrors() {}
 
-    private static int exit(Status.Code code, String words) {
+    private static int exit(Status.Code code) {
         return switch (code) {
             case PERMISSION_DENIED, UNAUTHENTICATED -> ExitCode.REFUSED;
             case UNAVAILABLE -> ExitCode.UNAVAILABLE;
-            // Where authentication is on, a request without a user, or with a wrong password, is an invalid argument.
-            case INVALID_ARGUMENT ->
-                words.contains("user name is empty") || words.contains("authentication failed")
-                        ? ExitCode.REFUSED
-                        : ExitCode.CONFIG;
-            case NOT_FOUND, ALREADY_EXISTS, UNIMPLEMENTED -> ExitCode.CONFIG;
+            case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, UNIMPLEMENTED -> ExitCode.CONFIG;
             // Out of range as well: a revision that was compacted in the midst of reading, or is not there any more.
             default -> ExitCode.TEMPORARY;
         };
@@ -137,6 +133,9 @@ final class EtcdErrors {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !isEtcds(words)) {
             return new RollcallException(ExitCode.UNAVAILABLE, etcd + LATE + Durations.format(timeout), problem);
         }
+        if (EtcdRefusal.in(words).isPresent()) {
+            return new RollcallException(ExitCode.REFUSED, etcd + " returned an error: " + words, problem);
+        }
         boolean isTransport =
                 switch (status.getCode()) {
                     case UNAVAILABLE, CANCELLED, UNKNOWN, INTERNAL -> !isEtcds(words);
@@ -145,7 +144,7 @@ final class EtcdErrors {
                 };
         return isTransport
                 ? new RollcallException(ExitCode.UNAVAILABLE, etcd + " cannot be reached: " + words, problem)
-                : new RollcallException(exit(status.getCode(), words), etcd + " returned an error: " + words, problem);
+                : new RollcallException(exit(status.getCode()), etcd + " returned an error: " + words, problem);
     }
 
     /** What gRPC, jetcd or the JDK have of a failed call; the problem itself is the cause where they have nothing. */

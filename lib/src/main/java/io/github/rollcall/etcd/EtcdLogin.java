@@ -1,6 +1,7 @@
 package io.github.rollcall.etcd;
 
 import io.etcd.jetcd.api.AuthenticateRequest;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.RollcallException;
 import java.net.PasswordAuthentication;
 import java.time.Duration;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains and keeps the token of a user with a password. Thread-safe.
+ *
+ * <p>Each call is sent with the identity that the client already has. If etcd refuses the caller, the client logs in and repeats the
+ * call. It does not log in first, because a certificate may be sufficient, and because a member without a quorum accepts no login.
  *
  * <p>A token expires after five minutes without use, and some tokens are lost when etcd restarts. jetcd renews a token only for some
  * of its calls, and not for changes of members.
@@ -61,11 +65,10 @@ final class EtcdLogin {
      * @throws RollcallException if the login fails
      */
     synchronized boolean renewAfter(RollcallException failure, Optional<String> sent) {
-        String words = failure.problem();
-        boolean isRefused = words.contains("invalid auth token")
-                || words.contains("revision of auth store is old")
-                || (sent.isEmpty() && (words.contains("user name is empty") || words.contains("permission denied")));
-        if (user == null || !isRefused) {
+        boolean canHelp = EtcdRefusal.in(failure.problem())
+                .filter(refusal -> refusal.isRepairedByLogin(sent.isPresent()))
+                .isPresent();
+        if (user == null || !canHelp) {
             return false;
         }
         if (state instanceof State.Rejected rejected && System.nanoTime() - rejected.nanoTime() < TIMEOUT.toNanos()) {

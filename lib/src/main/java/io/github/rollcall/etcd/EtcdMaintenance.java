@@ -14,8 +14,6 @@ import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.SnapshotRequest;
-import io.etcd.jetcd.api.SnapshotResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.github.rollcall.etcd.internal.AlarmNames;
@@ -24,7 +22,6 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.HeapLimit;
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -177,21 +174,36 @@ public final class EtcdMaintenance implements AutoCloseable {
 
     /**
      * Streams a snapshot: the database, followed by its SHA-256 digest. The digest is not verified here. Call
-     * {@link #confirmedRevision()} first, because etcd also sends a snapshot without a quorum, and because that call logs in.
+     * {@link #confirmedRevision()} first if the snapshot must be current, because etcd also sends one without a quorum.
      *
      * @param out receives the bytes on the calling thread
      * @throws IOException if writing fails; the transfer is then cancelled
      */
     public void snapshot(OutputStream out) throws IOException {
-        long start = System.nanoTime();
+        Optional<String> token = endpoint.login.token();
+        SnapshotPipe first = newSnapshot();
+        try {
+            transfer(first, out);
+        } catch (RollcallException e) {
+            if (first.hasReceived() || !endpoint.login.renewAfter(e, token)) {
+                throw e;
+            }
+            transfer(newSnapshot(), out);
+        }
+    }
+
+    private SnapshotPipe newSnapshot() {
         CallOptions limited = CallOptions.DEFAULT
                 .withDeadlineAfter(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .withExecutor(Runnable::run);
-        ClientCall<SnapshotRequest, SnapshotResponse> call =
-                endpoint.newCall(MaintenanceGrpc.getSnapshotMethod(), limited);
+        return new SnapshotPipe(endpoint.newCall(MaintenanceGrpc.getSnapshotMethod(), limited), buffers);
+    }
+
+    private void transfer(SnapshotPipe snapshot, OutputStream out) throws IOException {
+        long start = System.nanoTime();
         runningSnapshots.incrementAndGet();
         try {
-            SnapshotPipe.transfer(call, out, buffers);
+            snapshot.transferTo(out);
         } catch (StatusRuntimeException e) {
             throw failure(e, Duration.ofNanos(System.nanoTime() - start));
         } finally {

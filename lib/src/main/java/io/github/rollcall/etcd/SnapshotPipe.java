@@ -29,7 +29,7 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     private static final int BLOCKS = 4;
     private static final long STALL_MILLIS = 1000;
 
-    private final ClientCall<?, ?> call;
+    private final ClientCall<SnapshotRequest, SnapshotResponse> call;
     private final SnapshotBuffers buffers;
 
     /**
@@ -47,7 +47,15 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
 
     private volatile Status status = Status.UNKNOWN;
 
-    private SnapshotPipe(ClientCall<?, ?> call, SnapshotBuffers buffers) {
+    private volatile boolean hasReceived;
+
+    /**
+     * Prepares one transfer.
+     *
+     * @param call a new call with a direct executor
+     * @param buffers the buffers of the call's connection
+     */
+    SnapshotPipe(ClientCall<SnapshotRequest, SnapshotResponse> call, SnapshotBuffers buffers) {
         this.call = call;
         this.buffers = buffers;
         filling = ByteBuffer.allocate(buffers.blockBytes());
@@ -59,23 +67,24 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
     /**
      * Makes the call, and writes the snapshot on this thread.
      *
-     * @param call a new call with a direct executor
-     * @param buffers the buffers of the call's connection
      * @throws io.grpc.StatusRuntimeException if the call fails or the thread is interrupted
      */
-    static void transfer(ClientCall<SnapshotRequest, SnapshotResponse> call, OutputStream out, SnapshotBuffers buffers)
-            throws IOException {
-        SnapshotPipe pipe = new SnapshotPipe(call, buffers);
+    void transferTo(OutputStream out) throws IOException {
         try {
-            call.start(pipe, new Metadata());
+            call.start(this, new Metadata());
             call.request(1);
             call.sendMessage(SnapshotRequest.getDefaultInstance());
             call.halfClose();
-            pipe.drainTo(out);
+            drainTo(out);
         } finally {
-            pipe.free.add(ByteBuffer.allocate(0));
+            free.add(ByteBuffer.allocate(0));
             cancel(call);
         }
+    }
+
+    /** Returns true if etcd has sent a part of the snapshot, so that the transfer cannot be repeated into the same stream. */
+    boolean hasReceived() {
+        return hasReceived;
     }
 
     private static void cancel(ClientCall<?, ?> call) {
@@ -105,6 +114,7 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
 
     @Override
     public void onMessage(SnapshotResponse chunk) {
+        hasReceived = true;
         ByteString rest = chunk.getBlob();
         boolean isWriterBehind = false;
         while (!rest.isEmpty() && filling.capacity() > 0) {

@@ -187,7 +187,7 @@ public final class EtcdChecks {
                 return Finding.failed(
                         e.exit(), e.problem(), "check --endpoints, the client port, and that most members are running");
             }
-            if (!e.problem().contains("permission denied")) {
+            if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 return Finding.failed(e.exit(), e.problem(), "check --user and ETCDCTL_PASSWORD, or --cert");
             }
         }
