@@ -183,10 +183,14 @@ public final class ClusterOptions extends OptionGroup {
     }
 
     Prober prober(EtcdOptions etcd) {
+        return prober(etcd, Prober.Need.STATUS);
+    }
+
+    Prober prober(EtcdOptions etcd, Prober.Need need) {
         PeerTls tls = PeerTls.of(
                 new PemPaths(peerCacert, peerCert, peerKey),
                 peerScheme.equals("https") ? environment() : Map.of(),
                 new PemPaths(etcd.trust(), etcd.certificate(), etcd.key()));
-        return new Prober(etcd, tls, peerTimeout);
+        return new Prober(etcd, tls, peerTimeout, need);
     }
 }

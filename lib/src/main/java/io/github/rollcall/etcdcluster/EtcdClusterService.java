@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
+import io.github.rollcall.etcdcluster.Prober.Need;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -113,7 +114,7 @@ public record EtcdClusterService(
         etcd.login();
         return Stoppable.get(TOOL, shutdown, ": nothing is printed; the next start continues the work", () -> {
             // Close the connections first: an exiting JVM waits 0.3 s for threads that are blocked on the network.
-            try (Prober prober = options.prober(etcd)) {
+            try (Prober prober = options.prober(etcd, mode == Mode.CLIENT ? Need.MEMBER_LIST : Need.STATUS)) {
                 ClusterObserver observer = observer(prober, purpose(mode));
                 try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, store, shutdown)) {
                     return work.apply(observer.log(), joiner);

@@ -43,9 +43,18 @@ public final class GroupChecks implements AutoCloseable {
      * @param store the backups that a start would consider, or null
      */
     public GroupChecks(EtcdClusterService service, Mode mode, @Nullable BackupStore store) {
+        this(service, mode, store, Prober.Need.STATUS);
+    }
+
+    /** Observes the group as {@code --client} does, which needs no root role. */
+    public static GroupChecks ofClient(EtcdClusterService service) {
+        return new GroupChecks(service, Mode.CLIENT, null, Prober.Need.MEMBER_LIST);
+    }
+
+    private GroupChecks(EtcdClusterService service, Mode mode, @Nullable BackupStore store, Prober.Need need) {
         this.service = service;
         this.mode = mode;
-        prober = service.options().prober(service.etcd());
+        prober = service.options().prober(service.etcd(), need);
         observer = service.observer(prober, mode == Mode.START ? Purpose.START : Purpose.OWN_MEMBER);
         try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, service.etcd(), store, service.shutdown())) {
             ClusterView observed = joiner.inspect();

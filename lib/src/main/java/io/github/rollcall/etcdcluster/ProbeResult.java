@@ -42,6 +42,11 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
             return new Port(PortState.OPEN, null, null, null, problem);
         }
 
+        /** Returns the result for a client port that has denied its status, but has confirmed a read and listed the members. */
+        static Port listedWithQuorum(EtcdMembership list) {
+            return new Port(PortState.OPEN, null, list, null, null);
+        }
+
         /** Why no member of the cluster was found there. */
         String words() {
             if (problem != null) {
@@ -86,6 +91,9 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
     /** Classifies the result. The predicate recognizes the member list of a new cluster that has never had a quorum. */
     Kind kind(Predicate<EtcdMembership> isFounding) {
         EtcdStatus status = status();
+        if (isServingWithoutStatus()) {
+            return Kind.SERVING;
+        }
         if (status != null && status.leader() != 0 && (status.learner() || list() != null)) {
             return status.learner() ? Kind.LEARNING : Kind.SERVING;
         }
@@ -102,6 +110,11 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
             return Kind.NO_DATA;
         }
         return client.state == PortState.SILENT || peer.state == PortState.SILENT ? Kind.SILENT : Kind.NOT_LISTENING;
+    }
+
+    /** Returns true if the result for the client port is that of {@link Port#listedWithQuorum}. */
+    boolean isServingWithoutStatus() {
+        return client.status == null && client.list != null;
     }
 
     EtcdStatus status() {

@@ -6,6 +6,7 @@ import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdStatus;
 import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
@@ -48,11 +49,25 @@ class Prober implements AutoCloseable {
     private final EtcdOptions etcd;
     private final PeerTls tls;
     private final Duration timeout;
+    private final Need need;
     private final Map<URI, EtcdConnection> connections = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("probe"));
 
     /** Where an etcd may be: the first three of a {@link ProbeResult}. */
     record Place(String who, String clientUrl, String peerUrl) {}
+
+    /** What the caller must learn from a client port. */
+    enum Need {
+        /** The member's status, on which every change of a cluster depends. etcd 3.5.30 reports it only to the root role. */
+        STATUS,
+        /** Only the members of a cluster that has a quorum. etcd reports them to every user. */
+        MEMBER_LIST
+    }
+
+    /** Creates a prober that needs the status of each member. */
+    Prober(EtcdOptions etcd, PeerTls tls, Duration timeout) {
+        this(etcd, tls, timeout, Need.STATUS);
+    }
 
     /**
      * Creates a prober.
@@ -60,7 +75,8 @@ class Prober implements AutoCloseable {
      * @param tls the TLS settings for peer ports
      * @param timeout the limit for connecting, and for each part of a response
      */
-    Prober(EtcdOptions etcd, PeerTls tls, Duration timeout) {
+    Prober(EtcdOptions etcd, PeerTls tls, Duration timeout, Need need) {
+        this.need = need;
         this.etcd = etcd;
         this.tls = tls;
         this.timeout = timeout;
@@ -130,8 +146,24 @@ class Prober implements AutoCloseable {
             }
             return new Port(PortState.OPEN, status, cluster.members(), null, null);
         } catch (RollcallException f) {
-            return new Port(PortState.OPEN, status, null, null, EtcdConnection.hasTimedOut(f) ? null : f);
+            return need == Need.MEMBER_LIST && EtcdRefusal.PERMISSION_DENIED.caused(f)
+                    ? askWithoutStatus(connection(client))
+                    : failed(status, f);
         }
+    }
+
+    private static Port askWithoutStatus(EtcdConnection member) {
+        try {
+            return canRead(member)
+                    ? Port.listedWithQuorum(member.cluster().members())
+                    : Port.unanswered(PortState.OPEN);
+        } catch (RollcallException f) {
+            return failed(null, f);
+        }
+    }
+
+    private static Port failed(EtcdStatus status, RollcallException failure) {
+        return new Port(PortState.OPEN, status, null, null, EtcdConnection.hasTimedOut(failure) ? null : failure);
     }
 
     /** A linearizable read goes through a quorum; what the member lists afterwards is what the cluster agreed on. */

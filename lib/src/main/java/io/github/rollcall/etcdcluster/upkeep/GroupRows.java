@@ -11,6 +11,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.EtcdChecks;
+import io.github.rollcall.etcdcluster.EtcdClusterService;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.GroupChecks;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
@@ -20,6 +21,7 @@ import io.github.rollcall.tool.Shutdown;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -65,7 +67,12 @@ final class GroupRows {
 
     /** Observes the group for a command that cannot work without AWS. */
     Fact<GroupChecks> observe(Mode mode, Fact<?> prerequisite) {
-        return observeAfter(permissions(UnaryOperator.identity()).after(prerequisite), mode);
+        return observeAfter(permissions(UnaryOperator.identity()).after(prerequisite), checksOf(mode));
+    }
+
+    /** Observes the group for {@code --client}. */
+    Fact<GroupChecks> observeAsClient() {
+        return observeAfter(permissions(UnaryOperator.identity()).after(aws), GroupChecks::ofClient);
     }
 
     /**
@@ -74,7 +81,7 @@ final class GroupRows {
      * @param severity turns a denial into the finding to report
      */
     Fact<GroupChecks> observeEvenWithoutAws(Mode mode, UnaryOperator<Finding> severity) {
-        return observeAfter(permissions(severity).optional(), mode);
+        return observeAfter(permissions(severity).optional(), checksOf(mode));
     }
 
     /** Adds the rows for etcd. Changing the members, taking a snapshot and defragmenting all need the root role. */
@@ -91,14 +98,17 @@ final class GroupRows {
                 : permissions.instances();
     }
 
-    private Fact<GroupChecks> observeAfter(Fact<?> prerequisite, Mode mode) {
+    private Function<EtcdClusterService, GroupChecks> checksOf(Mode mode) {
+        return service -> new GroupChecks(service, mode, store.orElse(null));
+    }
+
+    private Fact<GroupChecks> observeAfter(Fact<?> prerequisite, Function<EtcdClusterService, GroupChecks> checks) {
         Fact<GroupChecks> group = list.find(
                 "group",
                 me.after(prerequisite),
                 own -> list.closeAtEnd(Remedies.orElse(
                         "check --asg and the region",
-                        () -> new GroupChecks(
-                                commands.service(own.orElse(null), Shutdown.byCode()), mode, store.orElse(null)))),
+                        () -> checks.apply(commands.service(own.orElse(null), Shutdown.byCode())))),
                 GroupChecks::group);
         list.group("client ports", group, (rows, found) -> found.addClientPorts(rows));
         return group;

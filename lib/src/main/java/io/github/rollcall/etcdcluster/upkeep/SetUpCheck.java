@@ -222,7 +222,7 @@ public final class SetUpCheck {
         GroupRows host = GroupRows.ofClient(list, commands);
         list.group(
                 "etcd quorum",
-                host.observe(Mode.CLIENT, host.aws()),
+                host.observeAsClient(),
                 (rows, found) -> EtcdChecks.cluster(rows, commands.etcd, List.of(found.servingMember())));
     }
 
