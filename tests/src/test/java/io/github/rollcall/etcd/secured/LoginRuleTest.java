@@ -1,0 +1,206 @@
+package io.github.rollcall.etcd.secured;
+
+import static io.github.rollcall.etcd.secured.SecuredCluster.succeeded;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import io.github.rollcall.etcd.EtcdMaintenance;
+import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcd.secured.SetUp.Identity;
+import io.github.rollcall.etcd.secured.SetUp.Role;
+import io.github.rollcall.etcd.secured.SetUp.Route;
+import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.tool.ExitCode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** A tool logs in only after etcd has refused it, and reports a refusal that a login cannot repair. */
+@Tag("servers")
+class LoginRuleTest {
+    private static final String KEY = "/lbManager/elb/us-east-1/web/multiple/i-0123456789abcdef0";
+
+    @TempDir
+    private Path folder;
+
+    private SecuredCluster cluster;
+
+    @AfterEach
+    void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private void start(Identity identity, Role role) {
+        cluster = new SecuredCluster(new SetUp(identity, role, SetUp.runningVersion(), Route.DIRECT), folder);
+        cluster.start();
+    }
+
+    private InProcess backup(String command) {
+        String bucket = Moto.name("login");
+        try (S3Client s3 = Moto.shared().client(S3Client.builder())) {
+            s3.createBucket(request -> request.bucket(bucket));
+        }
+        return cluster.onNode(cluster.first, command).args("--backup", "--backup-url", "s3://" + bucket + "/etcd");
+    }
+
+    private InProcess client() {
+        return cluster.onNode(cluster.first, "etcd-aws-cluster --client")
+                .args("--client", "--asg", cluster.lab.group, "--wait", "0s");
+    }
+
+    private static void assertExit(ToolRun run, int exit, String message) {
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.err()).contains(message);
+    }
+
+    /** Any login would fail with this password. */
+    @Test
+    void aSufficientCertificateCausesNoLoginSoAStalePasswordDoesNoHarm() {
+        start(Identity.BOTH, Role.LIMITED);
+
+        succeeded(backup("--backup").env("ETCDCTL_PASSWORD", "stale").run());
+        try (ToolRun announce = cluster.client("lbmanager announce")
+                .env("ETCDCTL_PASSWORD", "stale")
+                .args("announce", KEY)
+                .start()) {
+            await().until(() -> cluster.etcdctl("get", KEY).contains(KEY));
+            succeeded(announce.signal("TERM"));
+        }
+    }
+
+    @Test
+    void aSnapshotWithoutAQuorumNeedsNoLogin() throws IOException {
+        start(Identity.BOTH, Role.ROOT);
+        Node second = cluster.lab.scale(2).get(0);
+        cluster.join(second);
+        second.kill();
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+
+        try (EtcdMaintenance member = maintenance(cluster.options("--watch"))) {
+            await().until(() -> member.report().leaderId() == 0);
+            member.snapshot(snapshot);
+        }
+
+        assertThat(snapshot.size() % 512).as("whole pages and a digest").isEqualTo(32);
+    }
+
+    @Test
+    void aSnapshotLogsInIfItIsTheFirstCall() throws IOException {
+        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+
+        try (EtcdMaintenance member = maintenance(cluster.options("--backup"))) {
+            member.snapshot(snapshot);
+        }
+
+        assertThat(snapshot.size() % 512).as("whole pages and a digest").isEqualTo(32);
+    }
+
+    private EtcdMaintenance maintenance(EtcdOptions options) {
+        return new EtcdMaintenance(options, cluster.endpoint(), Duration.ofSeconds(30));
+    }
+
+    @Test
+    void aCallerThatEtcdDoesNotAcceptExitsWith77() {
+        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.LIMITED);
+
+        assertExit(backup("--backup").env("ETCDCTL_USER", null).run(), ExitCode.REFUSED, "etcd");
+        assertExit(
+                backup("--backup").env("ETCDCTL_PASSWORD", "wrong").run(), ExitCode.REFUSED, "authentication failed");
+        assertExit(backup("clustercron").run(), ExitCode.REFUSED, "permission denied");
+        if (Servers.areNewest()) {
+            // etcd 3.4 reports its status and its members to any caller.
+            assertExit(client().env("ETCDCTL_PASSWORD", "wrong").run(), ExitCode.REFUSED, "authentication failed");
+            assertExit(client().env("ETCDCTL_USER", null).run(), ExitCode.REFUSED, "user name not found");
+        }
+    }
+
+    @Test
+    void aStartDoesNotDoWithoutTheStatusOfTheMembers() {
+        Assumptions.assumeTrue(Servers.areNewest(), "etcd 3.4 reports its status to any caller");
+        start(Identity.PASSWORD, Role.LIMITED);
+        Node second = cluster.lab.scale(2).get(0);
+
+        ToolRun start = cluster.onNode(second, "clustercron").args("--dry-run").run();
+
+        assertExit(start, ExitCode.REFUSED, "permission denied");
+        assertThat(start.out()).isEmpty();
+    }
+
+    /** A certificate needs no login, so only the read can show that the quorum is lost. */
+    @Test
+    void aClientWithoutTheRootRolePrintsOnlyVotersAndOnlyWithAQuorum() {
+        start(Identity.CERTIFICATE, Role.LIMITED);
+        Node second = cluster.lab.scale(2).get(0);
+        cluster.join(second, "--learner");
+        InProcess client = client();
+        assertThat(succeeded(client.run())).isEqualTo("ETCDCTL_ENDPOINTS=" + cluster.clientUrl(cluster.first) + "\n");
+        succeeded(cluster.onNode(second, "--promote")
+                .args("--promote", "--wait", "80s")
+                .run());
+
+        second.kill();
+
+        ToolRun withoutQuorum = client.run();
+        assertExit(withoutQuorum, ExitCode.TEMPORARY, "quorum");
+        assertThat(withoutQuorum.out()).isEmpty();
+    }
+
+    @Test
+    void aDaemonThatLosesItsRightsResumesWhenTheyReturn() {
+        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.LIMITED);
+        InProcess lbmanager = cluster.client("lbmanager run").args("run", "--resync", "5s");
+
+        try (ToolRun daemon = lbmanager.start()) {
+            daemon.awaitSaid("ready", 1);
+            cluster.etcdctl("user", "revoke-role", "user0", "user0");
+            daemon.awaitSaid("permission denied", 1);
+            cluster.etcdctl("user", "grant-role", "user0", "user0");
+            daemon.awaitSaid("recovered", 1);
+        }
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void theWatchDefragmentsWithAPasswordAndACertificateThatNamesNoUser() {
+        Assumptions.assumeTrue(Servers.areNewest(), "Debian 12's etcd is too old to be defragmented");
+        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
+        cluster.lab.scale(3).forEach(cluster::join);
+        for (int i = 0; i < 40; i++) {
+            cluster.etcdctl("put", "big", "x".repeat(120_000));
+        }
+        String put = cluster.etcdctl("put", "big", "small", "--write-out=json");
+        cluster.etcdctl(
+                "compact",
+                "--physical",
+                JsonParser.parseString(put)
+                        .getAsJsonObject()
+                        .getAsJsonObject("header")
+                        .get("revision")
+                        .getAsString());
+        // etcd counts pages as free only after later commits.
+        List.of("1", "2", "3", "4", "5").forEach(value -> cluster.etcdctl("put", "tick", value));
+
+        try (ToolRun watch = cluster.onNode(cluster.first, "--watch")
+                .args("--watch", "--defrag-threshold", "1")
+                .start()) {
+            watch.awaitSaid("defragment: defragmented", 1);
+        }
+    }
+}
