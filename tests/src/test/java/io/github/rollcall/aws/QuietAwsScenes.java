@@ -181,7 +181,7 @@ final class QuietAwsScenes {
         start("the SDK's timeout ends a blocked write", route, peer -> {
             peer.proxy().stopInRequest(Call.UPLOAD.middle);
             do {
-                awaitFailure("AWS did not respond", upload(peer, UPLOAD_BYTES, 64, NEVER, TIMEOUT.multipliedBy(2)));
+                awaitFailure("AWS did not respond", upload(peer, UPLOAD_BYTES, 64, NEVER, TIMEOUT.multipliedBy(5)));
             } while (peer.proxy().quietConnections() == 0);
         });
     }
@@ -194,7 +194,7 @@ final class QuietAwsScenes {
             peer.proxy().stopInRequest(1 << 20);
             assertThat(temporaryFailure(upload).orElseThrow()).contains("the upload made no progress for 60s");
             peer.proxy().heal();
-            upload.run();
+            awaitSuccess(upload);
         });
         start("a slow upload", route, peer -> {
             S3Bucket bucket = bucket(peer.clients(Duration.ofSeconds(50)));

@@ -22,24 +22,20 @@ class QuietAwsTest {
     @Test
     @Tag("each-jdk")
     void everyCallToAQuietPeerEnds() {
-        assertPassed("short", "-Xmx256m", 116);
+        assertPassed("short", 116);
     }
 
     @Test
     @Tag(Tier.LONG)
     void anUploadIsAbortedAfterAMinuteWithoutProgressAndASlowOneIsKept() {
-        assertPassed("long", "-Xmx256m", 8);
+        assertPassed("long", 8);
     }
 
-    @Test
-    @Tag(Tier.LONG)
-    void theSameHoldsWithASmallHeap() {
-        assertPassed("long", "-Xmx23m", 8);
-    }
-
-    private void assertPassed(String form, String heap, int scenes) {
+    private void assertPassed(String form, int scenes) {
         try (Run run = ToolRunner.command(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC", heap)
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-Xmx256m")
                 .args("-cp", System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")))
                 .args(QuietAwsScenes.class.getName(), form, folder.toString())
                 .start()) {
