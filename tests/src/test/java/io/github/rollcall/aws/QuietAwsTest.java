@@ -27,7 +27,7 @@ class QuietAwsTest {
 
     @Test
     @Tag(Tier.LONG)
-    void anUploadIsAbortedAfterAMinuteWithoutProgressAndASlowOneIsKept() {
+    void aStalledUploadIsAbortedAndASlowOneIsKept() {
         assertPassed("long", 8);
     }
 

@@ -42,7 +42,7 @@ class SdkCallOrderTest {
     }
 
     @Test
-    void theSdkOpensTheOutputBeforeItReadsTheBodyAndReadsTheResponseAfterTheEndOfTheBody() throws IOException {
+    void theSdkUsesTheConnectionAndTheBodyInThisOrder() throws IOException {
         ExecutableHttpRequest request = prepare(UrlConnectionHttpClient.create(this::connection));
         assertThat(calls).containsExactly("create the connection", "stream " + content.length + " bytes");
         calls.clear();
