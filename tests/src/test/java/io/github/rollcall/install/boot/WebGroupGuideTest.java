@@ -126,8 +126,12 @@ class WebGroupGuideTest extends GuideScene {
 
     /** Gives the group ELB health checks, and runs the remedies to which the guide links. */
     private void leaveElbHealthChecks() throws IOException {
-        moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("web").healthCheckType("ELB"));
         Guide remedies = guide("../lifecycle.md");
+        moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("web").healthCheckType("EBS,ELB"));
+        remedies.run(workstation, "--health-check-type");
+        assertThat(moto.scaling.describeAutoScalingGroups().autoScalingGroups().get(0).healthCheckType()).isEqualTo("EBS");
+
+        moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("web").healthCheckType("ELB"));
         remedies.run(workstation, "suspend-processes");
         remedies.with("suspend-processes", "resume-processes").run(workstation, "suspend-processes");
         remedies.run(workstation, "--health-check-type");
