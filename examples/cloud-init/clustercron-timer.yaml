@@ -11,6 +11,12 @@ write_files:
       CLUSTERCRON_OPTIONS=--slot 1h --grace 2m
       CLUSTERCRON_FLEET=asg self
       CLUSTERCRON_COMMAND=/usr/local/bin/digest
+  # Without a user, the job has no HOME and starts in /.
+  - path: /etc/systemd/system/clustercron@digest.service.d/user.conf
+    content: |
+      [Service]
+      User=root
+      WorkingDirectory=~
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-clustercron
     permissions: '0755'
