@@ -70,7 +70,7 @@ tests:
           - exp_labels: {severity: page, job: rollcall}
             exp_annotations:
               summary: "etcd has raised an alarm and rejects writes"
-              runbook: "Run etcdctl alarm list. For NOSPACE, compact and defragment, then run etcdctl alarm disarm."
+              runbook: "Run etcdctl alarm list. For NOSPACE, follow docs/etcd-recovery.md#free-space-in-a-full-database from its first step."
       - eval_time: 27m
         alertname: RollcallEtcdTaskFailing
         exp_alerts:

@@ -33,7 +33,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "etcd has raised an alarm and rejects writes"
-          runbook: "Run etcdctl alarm list. For NOSPACE, compact and defragment, then run etcdctl alarm disarm."
+          runbook: "Run etcdctl alarm list. For NOSPACE, follow docs/etcd-recovery.md#free-space-in-a-full-database from its first step."
       - alert: RollcallEtcdTaskFailing
         expr: max by (job, task) (rollcall_etcd_task_failing) == 1
         for: 15m

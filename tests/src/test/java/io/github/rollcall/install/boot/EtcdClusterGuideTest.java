@@ -20,7 +20,7 @@ class EtcdClusterGuideTest extends GuideScene {
     private static final List<String> CLIENT_FILES = List.of("ca.pem", "client.pem", "client.key");
 
     /** The guests' image has no AWS CLI. This command makes the same request, to which the role's policy applies. */
-    private static final String S3_DOWNLOAD =
+    static final String S3_DOWNLOAD =
             """
             #!/bin/sh
             [ "$1 $2" = "s3 cp" ] || exit 64
@@ -75,9 +75,8 @@ class EtcdClusterGuideTest extends GuideScene {
         String firstLine = "mkdir -p /etc/etcd";
         String lastLine = "chmod 640 node.key";
         String restartEtcd = "systemctl restart etcd-in-group";
-        String restartWatch = "systemctl restart etcd-watch";
         assertThat(Files.readString(ToolRunner.root().resolve("docs/etcd-recovery.md")))
-                .containsSubsequence("## Renew expired certificates", firstLine, lastLine, restartEtcd, restartWatch);
+                .containsSubsequence("## Renew expired certificates", firstLine, lastLine, restartEtcd);
         String setUp = guide.block("#!/bin/sh").text();
         String renewal = setUp.substring(setUp.indexOf(firstLine), setUp.indexOf(lastLine)) + lastLine;
 
@@ -90,10 +89,7 @@ class EtcdClusterGuideTest extends GuideScene {
         nodes.forEach(node -> node.sh(renewal));
         nodes.forEach(node -> node.sh(restartEtcd + " --no-block"));
         guide.await(client, "etcdctl get drill");
-        for (Guest node : nodes) {
-            node.sh(restartWatch);
-            node.awaitActive("lbmanager-announce@etcd-in-group");
-        }
+        nodes.forEach(node -> node.awaitActive("lbmanager-announce@etcd-in-group"));
         nodes.forEach(node -> node.sh("systemctl enable --now lbmanager"));
     }
 
