@@ -129,7 +129,12 @@ class WebGroupGuideTest extends GuideScene {
         Guide remedies = guide("../lifecycle.md");
         moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("web").healthCheckType("EBS,ELB"));
         remedies.run(workstation, "--health-check-type");
-        assertThat(moto.scaling.describeAutoScalingGroups().autoScalingGroups().get(0).healthCheckType()).isEqualTo("EBS");
+        assertThat(moto.scaling
+                        .describeAutoScalingGroups()
+                        .autoScalingGroups()
+                        .get(0)
+                        .healthCheckType())
+                .isEqualTo("EBS");
 
         moto.scaling.updateAutoScalingGroup(r -> r.autoScalingGroupName("web").healthCheckType("ELB"));
         remedies.run(workstation, "suspend-processes");
