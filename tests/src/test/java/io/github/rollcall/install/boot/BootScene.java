@@ -101,7 +101,7 @@ abstract class BootScene {
 
     /** Gives a guest commands that start the tools from this build. The map has the script's name for each command. */
     void provideCommands(Guest guest, Map<String, String> tools) throws IOException {
-        Path jars = Files.createDirectory(folder.resolve("jars"));
+        Path jars = Files.createTempDirectory(folder, "jars");
         for (Map.Entry<String, String> tool : tools.entrySet()) {
             Path own = Files.createDirectory(jars.resolve(tool.getKey()));
             for (Path jar : ToolRunner.classPath(tool.getValue())) {
@@ -117,6 +117,16 @@ abstract class BootScene {
                         .exit())
                 .isZero();
         guest.bind(jars, "/opt/jars").bind(ToolRunner.NEWEST_JDK, "/opt/jdk");
+    }
+
+    /** Gives a guest the shipped units. */
+    static void provideUnits(Guest guest) throws IOException {
+        try (DirectoryStream<Path> units =
+                Files.newDirectoryStream(ToolRunner.root().resolve("examples/systemd"))) {
+            for (Path unit : units) {
+                guest.write("/etc/systemd/system/" + unit.getFileName(), Files.readString(unit));
+            }
+        }
     }
 
     /** Returns a published cloud-init file. */

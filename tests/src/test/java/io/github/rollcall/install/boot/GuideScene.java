@@ -42,11 +42,7 @@ abstract class GuideScene extends BootScene {
 
     /** Creates what a guide expects to exist. The fleet's resources have this name. */
     void open(String page, String name, Fleet.Image image) throws IOException {
-        // The tests reach their stand-ins through AWS_ENDPOINT_URL, which older versions of the AWS CLI ignore.
-        String cli = ToolRunner.command("sh", "-c", "aws --version").run().out();
-        assumeTrue(
-                cli.matches("(?s)aws-cli/(1\\.(29|[3-9]\\d)|2\\.(1[3-9]|[2-9]\\d))\\..*"),
-                "the guides need the AWS CLI 1.29, 2.13 or later on the PATH");
+        assumeAwsCli();
         moto.client(S3Client.builder()).createBucket(r -> r.bucket(BUCKET));
         github = closedAfterwards(new GitHubStandIn(folder.resolve("github")));
         vpc.expose(github.url(), 443);
@@ -58,6 +54,14 @@ abstract class GuideScene extends BootScene {
         workstation = Workstation.create(folder.resolve("workstation"), fleet.administrator(), moto.url(), github);
         bucketUrl = vpc.expose(moto.url()) + "/" + BUCKET;
         guide = guide(page);
+    }
+
+    /** The tests reach their stand-ins through AWS_ENDPOINT_URL, which older versions of the AWS CLI ignore. */
+    static void assumeAwsCli() {
+        String cli = ToolRunner.command("sh", "-c", "aws --version").run().out();
+        assumeTrue(
+                cli.matches("(?s)aws-cli/(1\\.(29|[3-9]\\d)|2\\.(1[3-9]|[2-9]\\d))\\..*"),
+                "the guides need the AWS CLI 1.29, 2.13 or later on the PATH");
     }
 
     /** Returns a page with the placeholders that all guides share. The path is relative to {@code docs/guides}. */
