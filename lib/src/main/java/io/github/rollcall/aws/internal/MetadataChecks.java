@@ -29,12 +29,6 @@ public final class MetadataChecks {
                         : describe(identity.metadata(), instance));
     }
 
-    /** Adds the row "metadata service" for a tool that has no {@code --instance-id}, and returns this instance. */
-    public static Fact<InstanceIdentity> instance(Checklist list, InstanceMetadataClient metadata) {
-        return list.find(
-                NAME, () -> Remedies.orElse(REMEDY, metadata::identity), instance -> describe(metadata, instance));
-    }
-
     private static Finding describe(InstanceMetadataClient metadata, InstanceIdentity instance) {
         return Finding.ok(metadata.endpoint() + " identifies this instance as " + instance.id());
     }

@@ -47,12 +47,11 @@ public final class Polling {
         return new Polling(Duration.ofSeconds(15), Duration.ofMinutes(1), random);
     }
 
-    /** Returns the pace for repeating a failed change: six calls per minute, or two while AWS throttles. */
-    public static Polling ofChanges() {
-        return ofChanges(() -> ThreadLocalRandom.current().nextDouble());
-    }
-
-    /** Returns {@link #ofChanges()} with the given source of numbers from 0 to below 1. */
+    /**
+     * Returns the pace for repeating a failed change: six calls per minute, or two while AWS throttles.
+     *
+     * @param random the source of numbers from 0 to below 1
+     */
     public static Polling ofChanges(DoubleSupplier random) {
         return new Polling(Duration.ofSeconds(10), Duration.ofSeconds(30), random);
     }

@@ -1,7 +1,5 @@
 package io.github.rollcall.loadbalancer.internal;
 
-import io.github.rollcall.loadbalancer.LoadBalancer;
-import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import java.time.Duration;
@@ -39,10 +37,5 @@ public interface HealthSource {
      */
     default Optional<WaitResult> confirm(WaitResult.Reached shown) {
         return Optional.of(shown);
-    }
-
-    /** Returns the source for one member. */
-    static HealthSource of(LoadBalancer balancer, Member member) {
-        return () -> Optional.of(List.of(balancer.health(member)));
     }
 }
