@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The responses are taken from the source of etcd 3.4.23, 3.5.30 and 3.6. */
 class EtcdRefusalTest {
-    private static final RollcallException NO_USER =
+    private final RollcallException noUser =
             failure(Status.Code.INVALID_ARGUMENT, "etcdserver: user name is empty");
 
     private final AtomicInteger logins = new AtomicInteger();
@@ -68,7 +68,7 @@ class EtcdRefusalTest {
             assertThat(login(() -> "token").renewAfter(failure, Optional.empty()))
                     .isEqualTo(withoutToken);
             EtcdLogin loggedIn = login(() -> "token");
-            loggedIn.renewAfter(NO_USER, Optional.empty());
+            loggedIn.renewAfter(noUser, Optional.empty());
             logins.set(0);
             assertThat(loggedIn.renewAfter(failure, loggedIn.token())).isEqualTo(withToken);
             assertThat(logins).hasValue(withToken ? 1 : 0);
@@ -96,8 +96,8 @@ class EtcdRefusalTest {
 
         assertThat(failure.isTransient()).isTrue();
         assertThat(login.renewAfter(failure, Optional.empty())).isFalse();
-        assertThatThrownBy(() -> login.renewAfter(NO_USER, Optional.empty())).isSameAs(failure);
-        assertThatThrownBy(() -> login.renewAfter(NO_USER, Optional.empty())).isSameAs(failure);
+        assertThatThrownBy(() -> login.renewAfter(noUser, Optional.empty())).isSameAs(failure);
+        assertThatThrownBy(() -> login.renewAfter(noUser, Optional.empty())).isSameAs(failure);
         assertThat(logins).hasValue(2);
     }
 
@@ -105,8 +105,8 @@ class EtcdRefusalTest {
     void callsThatWereRefusedTogetherShareOneLogin() {
         EtcdLogin login = login(() -> "token");
 
-        assertThat(login.renewAfter(NO_USER, Optional.empty())).isTrue();
-        assertThat(login.renewAfter(NO_USER, Optional.empty())).isTrue();
+        assertThat(login.renewAfter(noUser, Optional.empty())).isTrue();
+        assertThat(login.renewAfter(noUser, Optional.empty())).isTrue();
 
         assertThat(logins).hasValue(1);
     }

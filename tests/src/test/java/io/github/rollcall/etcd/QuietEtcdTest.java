@@ -154,7 +154,7 @@ class QuietEtcdTest extends EtcdScene {
     }
 
     @Test
-    void aConnectionThatOpensAfterItsCallHasTimedOutIsKeptForALaterCall() throws InterruptedException {
+    void aConnectionThatOpensAfterItsCallTimedOutIsKept() throws InterruptedException {
         EtcdServer etcd = etcd();
         QuietProxy proxy = closed(QuietProxy.before(etcd.url())).respondAfter(Duration.ofSeconds(1));
         EtcdCalls calls = calls(etcd, proxy, TIMEOUT);

@@ -71,7 +71,7 @@ class LoginRuleTest {
 
     /** Any login would fail with this password. */
     @Test
-    void aSufficientCertificateCausesNoLoginSoAStalePasswordDoesNoHarm() {
+    void aStalePasswordBesideASufficientCertificateIsNotUsed() {
         start(Identity.BOTH, Role.LIMITED);
 
         succeeded(backup("--backup").env("ETCDCTL_PASSWORD", "stale").run());
@@ -178,7 +178,7 @@ class LoginRuleTest {
 
     @Test
     @Tag(Tier.LONG)
-    void theWatchDefragmentsWithAPasswordAndACertificateThatNamesNoUser() {
+    void theWatchDefragmentsIfItsCertificateNamesNoUser() {
         Assumptions.assumeTrue(Servers.areNewest(), "Debian 12's etcd is too old to be defragmented");
         start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
         cluster.lab.scale(3).forEach(cluster::join);
