@@ -1,8 +1,8 @@
 package io.github.rollcall.tests;
 
+import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ public final class Packed {
 
     private Packed() {}
 
-    /** The folder with a tool's bundles, its Debian package among them. */
+    /** The folder with a tool's bundle. That of elb-presence also has its Debian package. */
     public static Path bundles(String tool) {
         // With -Drollcall.bundles=DIR, the bundles in DIR/TOOL are used instead, which saves a minute per tool.
         String kept = System.getProperty("rollcall.bundles");
@@ -30,15 +30,11 @@ public final class Packed {
             try {
                 Path folder = Files.createTempDirectory("rollcall-bundles");
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> Servers.delete(folder)));
-                // Bundles are for all users, whatever the umask of who makes them is.
-                ToolRunner install = ToolRunner.withoutJbang("Install", ToolRunner.NEWEST_JDK)
-                        .under("sh", "-c", "umask 077; exec \"$@\"", "sh")
-                        .args("--from", ToolRunner.built().toString(), "--bundle", folder.toString(), t);
-                boolean debian = Files.isExecutable(Path.of("/usr/bin/dpkg-deb"));
-                Run run = (debian ? install.args("--deb") : install).start();
-                // A runtime is linked, and a hundred megabytes are compressed twice.
-                if (run.exit(ToolRunner.LONG_PATIENCE) != 0) {
-                    throw new IllegalStateException(run.toString());
+                // Only this tool's package is installed by a test.
+                if (t.equals("elb-presence") && Files.isExecutable(Path.of("/usr/bin/dpkg-deb"))) {
+                    Bundles.build(t, folder, "--deb");
+                } else {
+                    Bundles.build(t, folder);
                 }
                 return folder;
             } catch (IOException e) {
@@ -49,16 +45,7 @@ public final class Packed {
 
     /** A tool's bundle. @param ending such as {@code .tar.gz} */
     public static Path bundle(String tool, String ending) {
-        return bundles(tool).resolve(fileName(tool, ending));
-    }
-
-    /** Of a tool's bundle for this machine. @param ending such as {@code .tar.gz} */
-    static String fileName(String tool, String ending) {
-        String arch = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
-        String name = ending.equals(".deb")
-                ? tool + "_" + ToolRunner.version() + "_" + arch
-                : tool + "-" + ToolRunner.version() + "-linux-" + arch;
-        return name + ending;
+        return bundles(tool).resolve(Bundles.fileName(tool, ending));
     }
 
     /** JBang's own launcher does no more: it runs what JBang prints when that ends with 255. @param jars JBang's */

@@ -2,6 +2,7 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -56,7 +57,7 @@ class PublishTest extends ElbPresenceScene {
         Path site = folder.resolve("site");
         Path bundles = Files.createDirectories(site.resolve("bundles"));
         for (String tool : List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager")) {
-            Path bundle = Files.createFile(bundles.resolve(Packed.fileName(tool, ".tar.gz")));
+            Path bundle = Files.createFile(bundles.resolve(Bundles.fileName(tool, ".tar.gz")));
             Files.setLastModifiedTime(bundle, FileTime.from(Instant.now().plus(1, ChronoUnit.DAYS)));
         }
         assertIsZero(publish.args("--to", site.toString(), "--url", URL).run());

@@ -1,0 +1,59 @@
+package io.github.rollcall.harness;
+
+import io.github.rollcall.harness.ToolRunner.Run;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+
+/** Builds and unpacks the bundles of this checkout's version, for this machine's architecture. */
+@NullMarked
+public final class Bundles {
+    private Bundles() {}
+
+    /** Returns the name of a tool's bundle. The ending is {@code .tar.gz}, {@code .tar.gz.sha256} or {@code .deb}. */
+    public static String fileName(String tool, String ending) {
+        String architecture = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
+        String pattern = ending.equals(".deb") ? "%s_%s_%s" : "%s-%s-linux-%s";
+        return pattern.formatted(tool, ToolRunner.version(), architecture) + ending;
+    }
+
+    /** Builds a tool's bundle in a folder with the newest JDK, which takes about a minute. The options are those of install. */
+    public static void build(String tool, Path folder, String... options) {
+        // Bundles are for all users, whatever the umask of their builder is.
+        requireSuccess(ToolRunner.withoutJbang("Install", ToolRunner.NEWEST_JDK)
+                .under("sh", "-c", "umask 077; exec \"$@\"", "sh")
+                .args("--from", ToolRunner.built().toString(), "--bundle", folder.toString(), tool)
+                .args(options));
+    }
+
+    /** Unpacks a tool's bundle from one folder into another, and returns the bundle's top folder. */
+    public static Path unpack(String tool, Path from, Path to) {
+        try {
+            Files.createDirectories(to);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        String bundle = from.resolve(fileName(tool, ".tar.gz")).toAbsolutePath().toString();
+        requireSuccess(ToolRunner.command("tar", "-xzf", bundle, "-C", to.toString()));
+        return root(tool, to);
+    }
+
+    /** Returns the top folder of a bundle that is unpacked in this folder. */
+    public static Path root(String tool, Path folder) {
+        return folder.resolve(tool + "-" + ToolRunner.version());
+    }
+
+    /** Returns the command of an unpacked bundle. */
+    public static ToolRunner command(String tool, Path root) {
+        return ToolRunner.command(root.resolve("bin").resolve(tool).toString()).env("JAVA_HOME", null);
+    }
+
+    private static void requireSuccess(ToolRunner command) {
+        Run run = command.start();
+        if (run.exit(ToolRunner.LONG_PATIENCE) != 0) {
+            throw new IllegalStateException(run.toString());
+        }
+    }
+}
