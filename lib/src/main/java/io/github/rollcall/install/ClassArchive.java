@@ -34,9 +34,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param tool the name of the tool
  * @param folder receives the file {@code archive} and, for some tools, {@code layer}
+ * @param location whether the folder is moved after the training
  */
 @NullMarked
-record ClassArchive(String tool, Path folder) {
+record ClassArchive(String tool, Path folder, Launcher.Location location) {
     /** True if this JDK makes ahead-of-time caches, which stay valid when they are moved. */
     static final boolean AHEAD_OF_TIME = Runtime.version().feature() >= 25;
 
@@ -98,6 +99,9 @@ record ClassArchive(String tool, Path folder) {
     private void recordLayer(JavaCommand command, TrainingProcess training, List<String> runs)
             throws IOException, InterruptedException {
         try {
+            if (location == Launcher.Location.MOVABLE) {
+                makeDefaultArchive();
+            }
             training.run(using(command).with("-XX:ArchiveClassesAtExit=" + folder + "/layer"), runs);
         } catch (IOException e) {
             Log.of(tool)
@@ -107,6 +111,16 @@ record ClassArchive(String tool, Path folder) {
                             RollcallException.reason(e));
             Folders.delete(folder.resolve("layer"));
         }
+    }
+
+    /**
+     * A layer records the absolute path of its base, unless the base is the runtime's default archive. Without this link, the JVM
+     * would ignore the layer after a move. Only a movable folder has its own runtime. Any other folder links to the host's JDK, which
+     * must not be changed.
+     */
+    private void makeDefaultArchive() throws IOException {
+        Path server = folder.resolve("runtime/lib/server");
+        Files.createSymbolicLink(server.resolve("classes.jsa"), server.relativize(folder.resolve("archive")));
     }
 
     private JavaCommand using(JavaCommand command) {

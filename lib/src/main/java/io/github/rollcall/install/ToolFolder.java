@@ -40,7 +40,7 @@ record ToolFolder(Path root, String tool) {
         JavaCommand command = new JavaCommand(lib.resolve("runtime"), built.options(), jars, built.mainClass())
                 .with("-Djna.boot.library.path=" + folder + "/");
         if (location == Launcher.Location.FIXED || ClassArchive.AHEAD_OF_TIME) {
-            command = new ClassArchive(tool, lib).train(command);
+            command = new ClassArchive(tool, lib, location).train(command);
         } else {
             Log.of(tool)
                     .warn("has no class archive and will start slowly; to include one in the bundle, set JAVA_HOME to"

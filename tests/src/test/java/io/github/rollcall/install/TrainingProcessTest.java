@@ -81,7 +81,7 @@ public class TrainingProcessTest {
         Programs.write(
                 java, "#!/bin/sh\ncase $* in *AtExit=*) exit 1 ;; esac\n/bin/touch %s/archive\n".formatted(folder));
 
-        JavaCommand trained = new ClassArchive("clustercron", folder)
+        JavaCommand trained = new ClassArchive("clustercron", folder, Launcher.Location.FIXED)
                 .train(new JavaCommand(folder, List.of(), List.of(), "ClusterCron"));
 
         assertThat(trained.options()).contains("-XX:SharedArchiveFile=" + folder + "/archive");
