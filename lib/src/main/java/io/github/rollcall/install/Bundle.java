@@ -22,6 +22,8 @@ public final class Bundle {
             "java.naming,java.security.jgss,java.sql,jdk.httpserver,jdk.jfr,jdk.net,jdk.unsupported,"
                     // Found by name at run time only; part of java.base since JDK 22.
                     + "jdk.crypto.ec";
+    /** This option of jlink leaves out native debug symbols. The modules of Debian 13's JDK 25 contain more than 700 MB of them. */
+    static final String WITHOUT_DEBUG_FILES = "--exclude-files=**.debuginfo,**.diz";
     /** As Debian and Docker name it. */
     static final String ARCHITECTURE = System.getProperty("os.arch").replace("aarch64", "arm64");
 
@@ -128,7 +130,13 @@ public final class Bundle {
                 .collect(Collectors.joining(","));
         LOG.info("linking a Java runtime", "modules", modules);
         Program.run(List.of(
-                JLINK, "--strip-java-debug-attributes", "--add-modules", modules, "--output", folder.toString()));
+                JLINK,
+                "--strip-java-debug-attributes",
+                WITHOUT_DEBUG_FILES,
+                "--add-modules",
+                modules,
+                "--output",
+                folder.toString()));
         for (String unneeded :
                 List.of("include", "man", "lib/jrt-fs.jar", "lib/classlist", "bin/keytool", "lib/src.zip")) {
             Folders.delete(folder.resolve(unneeded));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.install.internal.PackageContact;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,13 +46,13 @@ class DebianPackageTest {
     void thePackageNeedsTheCLibraryThatItsFilesNeed(String runtime, String inJar, String needed) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
         Path lib = Files.createDirectories(folder.resolve("bundle/lib"));
-        Files.writeString(lib.resolve("libjvm.so"), "\177ELF\0GLIBC_2.2.5\0" + runtime + "\0");
+        Files.write(lib.resolve("libjvm.so"), ElfSample.needing("GLIBC_2.2.5", runtime));
         Files.writeString(lib.resolve("notes"), "\0GLIBC_2.99\0");
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(lib.resolve("native.jar")))) {
             for (String architecture : List.of("x86-64", "aarch64", "loongarch64")) {
                 jar.putNextEntry(new ZipEntry("linux-" + architecture + "/libjnidispatch.so"));
                 String symbol = architecture.equals("loongarch64") ? "GLIBC_2.99" : inJar;
-                jar.write(("\177ELF\0" + symbol + "\0").getBytes(StandardCharsets.ISO_8859_1));
+                jar.write(ElfSample.needing(symbol));
             }
         }
 

@@ -1,8 +1,6 @@
 package io.github.rollcall.install.internal;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -47,7 +45,7 @@ public final class RequiredLibc {
                 if (file.toString().endsWith(".jar")) {
                     inspectJar(file, needed);
                 } else {
-                    inspect(String.valueOf(file.getFileName()), Files.newInputStream(file), needed);
+                    inspect(String.valueOf(file.getFileName()), new ElfFile(() -> Files.newInputStream(file)), needed);
                 }
             }
         }
@@ -59,21 +57,17 @@ public final class RequiredLibc {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().endsWith(".so")
                         && LIBRARY_IN_JAR.matcher(entry.getName()).matches()) {
-                    inspect(entry.getName(), zip.getInputStream(entry), needed);
+                    inspect(entry.getName(), new ElfFile(() -> zip.getInputStream(entry)), needed);
                 }
             }
         }
     }
 
-    private static void inspect(String name, InputStream file, Map<String, Integer> needed) throws IOException {
-        try (file) {
-            if (new String(file.readNBytes(4), StandardCharsets.ISO_8859_1).equals("\177ELF")) {
-                SYMBOL_VERSION
-                        .matcher(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1))
-                        .results()
-                        .map(version -> version.group(1) == null ? RELR_MINOR : Integer.parseInt(version.group(1)))
-                        .forEach(minor -> needed.merge(name, minor, Math::max));
-            }
-        }
+    private static void inspect(String name, ElfFile file, Map<String, Integer> needed) throws IOException {
+        SYMBOL_VERSION
+                .matcher(file.dynamicStrings())
+                .results()
+                .map(version -> version.group(1) == null ? RELR_MINOR : Integer.parseInt(version.group(1)))
+                .forEach(minor -> needed.merge(name, minor, Math::max));
     }
 }
