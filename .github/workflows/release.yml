@@ -37,6 +37,13 @@ jobs:
         env:
           MAINTAINER: ${{ vars.PACKAGE_MAINTAINER }}
         run: .github/release bundles
+      - name: Run each tool's main job from its bundle
+        # This step has not run on GitHub yet. Remove the next line once it has passed on both architectures.
+        continue-on-error: true
+        timeout-minutes: 20
+        run: |
+          sudo apt-get update
+          .github/release jobs
       - uses: actions/upload-artifact@v7
         with:
           name: bundles-${{ matrix.architecture }}

@@ -13,7 +13,7 @@ class ScriptDirectivesTest {
     /** The formatter wraps long comments, and JBang silently ignores the second line of a wrapped directive. */
     @Test
     void noDirectiveOfAScriptIsWrapped() throws IOException {
-        for (String folder : List.of("scripts", "examples", "tests/bench.d")) {
+        for (String folder : List.of("scripts", "examples", "tests/bench.d", "tests/release.d")) {
             for (Path script : Parsed.files(folder)) {
                 assertThat(Files.readAllLines(script))
                         .as("lines of %s", script)

@@ -51,7 +51,7 @@ class VersionTest {
         List<Path> files = new ArrayList<>(List.of(ROOT.resolve("pom.xml"), ROOT.resolve("lib/pom.xml")));
         files.add(ROOT.resolve("tests/pom.xml"));
         files.add(ROOT.resolve("lib/all/pom.xml"));
-        for (String folder : List.of("scripts", "examples", "docs", "tests/bench.d")) {
+        for (String folder : List.of("scripts", "examples", "docs", "tests/bench.d", "tests/release.d")) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(file -> file.toString().matches(".*\\.(java|jsh|md|xml)"))
                         .sorted()

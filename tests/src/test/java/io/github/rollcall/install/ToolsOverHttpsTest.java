@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
-import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -28,10 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/**
- * Runs each tool against AWS and etcd with TLS, on the newest JDK. A tool runs from its bundle if this tier of the suite builds
- * that bundle anyway, and otherwise with the modules of a bundle.
- */
+/** Runs each tool from its bundle against AWS and etcd with TLS. */
 class ToolsOverHttpsTest {
     private final Moto moto = Moto.shared();
     private final TlsFront aws = TlsFront.before(moto.url());
@@ -91,7 +88,7 @@ class ToolsOverHttpsTest {
         moto.elb.registerInstancesWithLoadBalancer(request -> request.loadBalancerName(web)
                 .instances(Instance.builder().instanceId(id).build()));
 
-        Run run = succeeds(aws.serving(tool("clustercron", "ClusterCron"))
+        Run run = succeeds(aws.serving(tool("clustercron"))
                 .args("--instance-id", id, "--store", newBucket(), "--slot", "1d", "--job", "report")
                 .args("-o", "elb", web, "echo", "done"));
 
@@ -103,13 +100,12 @@ class ToolsOverHttpsTest {
     void lbManagerAppliesAKeyAndVerifiesTheCertificateOfEtcd() throws IOException {
         try (EtcdServer etcd = EtcdServer.startWithTls()) {
             etcd.put("/lbManager/elb/" + Moto.REGION + "/" + web + "/multiple/" + id, "");
-            ToolRunner once = aws.serving(tool("lbmanager", "LbManager")).args("--once");
+            ToolRunner once = aws.serving(tool("lbmanager")).args("--once");
             String byName = "https://localhost:" + etcd.url().getPort();
             // If localhost also has an IPv6 address, the error is about that address, on which etcd does not listen.
             String hosts =
                     "-Djdk.net.hosts.file=" + Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
-            ToolRunner named = once.env("ROLLCALL_JAVA_OPTIONS", hosts)
-                    .env("JDK_JAVA_OPTIONS", TrainingProcessTest.MODULES + " " + hosts);
+            ToolRunner named = once.env("ROLLCALL_JAVA_OPTIONS", hosts);
 
             isRefused(
                     named.args("--endpoints", byName).args(etcd.tlsOptions()), byName, "not valid for this host name");
@@ -123,7 +119,7 @@ class ToolsOverHttpsTest {
 
     @Test
     void etcdAwsClusterUploadsABackupWithoutHashingItForTheSignature() {
-        ToolRunner tool = aws.serving(tool("etcd-aws-cluster", "EtcdAwsCluster"));
+        ToolRunner tool = aws.serving(tool("etcd-aws-cluster"));
         try (EtcdServer etcd = EtcdServer.startWithTls()) {
             etcd.put("key", "value");
 
@@ -145,7 +141,7 @@ class ToolsOverHttpsTest {
                     .terminationHook("drain", Duration.ofHours(1))
                     .instance(id)
                     .on(metadata);
-            ToolRunner tool = front.serving(tool("etcd-presence", "EtcdPresence"))
+            ToolRunner tool = front.serving(tool("etcd-presence"))
                     .on(metadata)
                     .env("DOCKER_HOST", DockerServer.shared().host())
                     .args("--all", "--label", web, "--termination-hook", "drain");
@@ -161,21 +157,15 @@ class ToolsOverHttpsTest {
     }
 
     private ToolRunner registration() {
-        return tool("elb-presence", "ElbPresence").args("--register-only", "--elb", web, "--instance-id", id);
+        return tool("elb-presence").args("--register-only", "--elb", web, "--instance-id", id);
     }
 
-    private ToolRunner tool(String name, String scriptClass) {
-        if (name.equals("elb-presence") || Tier.current() == Tier.ALL) {
-            return ToolRunner.command(unpacked(name).resolve("bin/" + name).toString());
-        }
-        return ToolRunner.withoutJbang(scriptClass, ToolRunner.NEWEST_JDK)
-                .env("JDK_JAVA_OPTIONS", TrainingProcessTest.MODULES);
+    private ToolRunner tool(String name) {
+        return Bundles.command(name, unpacked(name));
     }
 
     private Path unpacked(String name) {
-        succeeds(
-                ToolRunner.command("tar", "-xzf", Packed.bundle(name, ".tar.gz").toString(), "-C", folder.toString()));
-        return folder.resolve(name + "-" + ToolRunner.version());
+        return Bundles.unpack(name, Packed.bundles(name), folder);
     }
 
     private String newBucket() {
