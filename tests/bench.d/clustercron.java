@@ -26,21 +26,17 @@ import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 import software.amazon.awssdk.services.s3.S3Client;
 
 class ClusterCronBench {
-    private static final String ELB = "elb: clustercron installed, JDK " + ToolRunner.release(ToolRunner.NEWEST_JDK);
+    private static final String ELB = "elb: " + ToolRunner.bundleRow("clustercron");
     private static final String ELB_WITH_BOTO3 = "elb: python3 and boto3";
-    private static final String S3_SLOT = "S3 slot: installed clustercron";
+    private static final String S3_SLOT = "S3 slot: " + ToolRunner.bundleRow("clustercron");
     private static final String S3_SLOT_WITH_BOTO3 = "S3 slot: python3 and boto3";
 
     private static final String AWS_ELB =
@@ -53,10 +49,6 @@ class ClusterCronBench {
             up = sorted(s["InstanceId"] for s in states if s["State"] == "InService")
             sys.exit(0 if up and up[0] == sys.argv[2] else 1)
             """;
-    private static final String AWS_ELBV2 =
-            "[ \"$(aws elbv2 describe-target-health --target-group-arn \"$1\" --output text --query"
-                    + " \"TargetHealthDescriptions[?TargetHealth.State=='healthy'].Target.Id\" | tr '\\t' '\\n' | sort |"
-                    + " head -n 1)\" = \"$2\" ]";
 
     /** Elects in the own group, honors a pause, claims the hour, records the run, and looks for old slots, as clustercron does. */
     private static final String BOTO3_SLOT =
@@ -92,7 +84,6 @@ class ClusterCronBench {
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
         Measurements measured = new Measurements();
-        Path caches = Files.createTempDirectory("rollcall-bench");
         try (Moto moto = Moto.start();
                 TlsFront aws = TlsFront.before(moto.url()).warmedUp();
                 EtcdServer etcd = EtcdServer.start();
@@ -101,10 +92,6 @@ class ClusterCronBench {
             String web = moto.classic();
             moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web)
                     .instances(Instance.builder().instanceId(id).build()));
-            String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
-            String arn = moto.arn(api);
-            moto.elbv2.registerTargets(r -> r.targetGroupArn(arn)
-                    .targets(TargetDescription.builder().id(id).build()));
             moto.loopbackGroup("workers", 41, 1);
             String worker = moto.group("workers").get(0);
             moto.client(S3Client.builder().forcePathStyle(true)).createBucket(r -> r.bucket("jobs"));
@@ -113,8 +100,8 @@ class ClusterCronBench {
                         run < 0 ? "clustercron: warming up" : "clustercron: run " + (run + 1) + " of " + runs);
                 for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
                     aws.roundTrip(roundTrip);
-                    String job = "run" + run + "-" + roundTrip.toMillis();
-                    Map<String, ToolRunner> all = contestants(caches, id, web, api, arn, job, secureEtcd);
+                    String job = "run" + run + "-" + roundTrip.toMillis() + "-";
+                    Map<String, ToolRunner> all = contestants(id, web, job, secureEtcd);
                     all.putAll(inGroup(worker, job));
                     if (!roundTrip.isZero()) {
                         all.keySet().retainAll(List.of(ELB, ELB_WITH_BOTO3, S3_SLOT, S3_SLOT_WITH_BOTO3));
@@ -128,43 +115,27 @@ class ClusterCronBench {
     }
 
     /** Each ends with 0, for this instance is master. */
-    private static Map<String, ToolRunner> contestants(
-            Path caches, String id, String web, String api, String arn, String job, EtcdServer secureEtcd) {
-        ToolRunner java = ToolRunner.installed("clustercron").env("XDG_CACHE_HOME", caches.toString());
+    private static Map<String, ToolRunner> contestants(String id, String web, String job, EtcdServer secureEtcd) {
         Map<String, ToolRunner> map = new LinkedHashMap<>();
         ToolRunner.ways("clustercron")
                 .forEach((name, tool) -> map.put("elb: " + name, tool.args("--instance-id", id, "elb", web)));
-        map.put("elb: installed clustercron -c", java.args("-c", "--instance-id", id, "elb", web));
         if (isThere("aws")) {
             map.put("elb: aws | sort | head", ToolRunner.command("sh", "-c", AWS_ELB, "sh", web, id));
         }
         if (ToolRunner.command("python3", "-c", "import boto3").run().exit() == 0) {
             map.put(ELB_WITH_BOTO3, ToolRunner.command("python3", "-c", BOTO3_ELB, web, id));
         }
-        map.put("alb by name: installed clustercron", java.args("--instance-id", id, "alb", api));
-        map.put("alb by ARN: installed clustercron", java.args("--instance-id", id, "alb", arn));
-        map.put("alb by ARN: installed clustercron -c", java.args("-c", "--instance-id", id, "alb", arn));
-        if (isThere("aws")) {
-            map.put("alb by ARN: aws | sort | head", ToolRunner.command("sh", "-c", AWS_ELBV2, "sh", arn, id));
-        }
         // A job of its own for each, or only the first would have the slot.
         ToolRunner.ways("clustercron")
                 .forEach((name, tool) -> map.put(
                         "slot: " + name,
-                        tool.args("--instance-id", id, "--slot", "1h", "--job", job + name, "elb", web, "true")));
+                        tool.args("--instance-id", id, "--slot", "1h", "--job", job + map.size(), "elb", web, "true")));
         map.put(
-                "slot: installed clustercron -c --slot 1h elb true",
-                java.args("-c", "--instance-id", id, "--slot", "1h", "--job", job + "c", "elb", web, "true"));
-        map.put(
-                "slot: installed clustercron --no-overlap --keep-output",
-                java.args("--instance-id", id, "--slot", "1h", "--job", job + "o", "--no-overlap", "--keep-output")
-                        .args("elb", web, "true"));
-        map.put(
-                "slot in etcd with TLS: installed clustercron",
-                java.args("--endpoints", secureEtcd.url().toString())
+                "slot in etcd with TLS: " + ToolRunner.bundleRow("clustercron"),
+                ToolRunner.bundled("clustercron")
+                        .args("--endpoints", secureEtcd.url().toString())
                         .args(secureEtcd.tlsOptions())
                         .args("--instance-id", id, "--slot", "1h", "--job", job, "elb", web, "true"));
-        map.put("jobs: installed clustercron", java.args("jobs"));
         if (isThere(etcdctl())) {
             map.put("slot: etcdctl lock true", ToolRunner.command(etcdctl(), "lock", job, "true"));
         }
@@ -172,10 +143,12 @@ class ClusterCronBench {
     }
 
     private static Map<String, ToolRunner> inGroup(String id, String job) {
-        ToolRunner java = ToolRunner.installed("clustercron").args("--instance-id", id);
         Map<String, ToolRunner> map = new LinkedHashMap<>();
-        map.put("asg self: installed clustercron", java.args("asg", "self"));
-        map.put(S3_SLOT, java.args("--store", "s3://jobs/cron", "--slot", "1h", "--job", job, "asg", "self", "true"));
+        ToolRunner.ways("clustercron")
+                .forEach((name, tool) -> map.put(
+                        "S3 slot: " + name,
+                        tool.args("--instance-id", id, "--store", "s3://jobs/cron", "--slot", "1h")
+                                .args("--job", job + map.size(), "asg", "self", "true")));
         // The Python of moto has a boto3 that is new enough for conditional writes.
         map.put(S3_SLOT_WITH_BOTO3, ToolRunner.command(Servers.pythonOfMoto(), "-c", BOTO3_SLOT, id, job));
         return map;
@@ -188,6 +161,9 @@ class ClusterCronBench {
                         .env("ETCDCTL_API", "3")
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString()),
                 aws));
+        for (String work : List.of("elb: ", "slot: ", "S3 slot: ")) {
+            into.addRatiosToBundle("clustercron", way -> aws.row(work + way));
+        }
         if (all.containsKey(ELB_WITH_BOTO3)) {
             into.addRatio(aws.row(ELB), "relative to boto3", aws.row(ELB_WITH_BOTO3));
         }

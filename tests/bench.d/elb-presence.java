@@ -70,25 +70,31 @@ class ElbPresenceBench {
                 LoadBalancerName=sys.argv[1], Instances=[{"InstanceId": sys.argv[2]}])
             """;
 
-    /** {@code ROLLCALL_BENCH_SEEDS} sets the number of simulated scale-ins, each of which takes about a minute. 0 skips them. */
+    /**
+     * Runs the parts that {@code ROLLCALL_BENCH_PARTS} names: daemon, once and notice by default. {@code ROLLCALL_BENCH_SEEDS} sets the
+     * number of simulated scale-ins, each of which takes about a minute. 0 skips them.
+     */
     public static void main(String... args) throws Exception {
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 2;
-        Measurements measured = new Measurements();
+        List<String> parts = List.of(System.getenv()
+                .getOrDefault("ROLLCALL_BENCH_PARTS", "daemon,once,notice")
+                .split(","));
         try (Moto moto = Moto.start();
                 TlsFront aws = TlsFront.before(moto.url()).warmedUp()) {
             String id = moto.instance().instanceId();
-            Map<String, ToolRunner> contestants = contestants();
-            for (ToolRunner tool : contestants.values()) {
-                String web = moto.classic();
-                warmUp(moto, web, aws.serving(tool).args(web, id));
+            if (parts.contains("daemon")) {
+                System.out.printf(
+                        "elb-presence, %d runs in turn after a warm-up%n%s", runs, daemons(aws, moto, id, runs));
             }
-            for (int run = 1; run <= runs; run++) {
-                System.err.printf("run %d: start and stop%n", run);
-                measure(measured, contestants, aws, moto, id);
+            if (parts.contains("once")) {
+                registrations(aws, moto, id, 1);
+                System.out.printf(
+                        "%n--register-only, %d runs in turn after a warm-up%n%s",
+                        runs, registrations(aws, moto, id, runs));
             }
-            System.out.printf("elb-presence, %d runs in turn after a warm-up%n%s", runs, measured);
-            System.out.printf("%n--register-only, %d runs in turn%n%s", runs, registrations(aws, moto, id, runs));
-            System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(aws, moto, id, runs));
+            if (parts.contains("notice")) {
+                System.out.printf("%nSpot notice, %d runs in turn%n%s", runs, notices(aws, moto, id, runs));
+            }
         }
         int seeds = Integer.parseInt(System.getenv().getOrDefault("ROLLCALL_BENCH_SEEDS", String.valueOf(runs)));
         if (seeds > 0) {
@@ -99,6 +105,20 @@ class ElbPresenceBench {
                 jars().map(ElbPresenceBench::size).mapToLong(Long::longValue).sum() / 1024.0 / 1024.0,
                 pythonPackages());
         System.exit(0);
+    }
+
+    private static Measurements daemons(TlsFront aws, Moto moto, String id, int runs) throws InterruptedException {
+        Measurements measured = new Measurements();
+        Map<String, ToolRunner> contestants = contestants();
+        for (ToolRunner tool : contestants.values()) {
+            String web = moto.classic();
+            warmUp(moto, web, aws.serving(tool).args(web, id));
+        }
+        for (int run = 1; run <= runs; run++) {
+            System.err.printf("run %d: start and stop%n", run);
+            measure(measured, contestants, aws, moto, id);
+        }
+        return measured;
     }
 
     /** Scales in a simulated fleet under AWS's request limits. The results depend only on the seed. */
@@ -154,7 +174,7 @@ class ElbPresenceBench {
             String web = moto.classic();
             try (MetadataServer metadata = MetadataServer.of(id, "10.0.0.1").targetState("InService")) {
                 ToolRunner tool =
-                        aws.serving(ToolRunner.installed("elb-presence")).on(metadata);
+                        aws.serving(ToolRunner.bundled("elb-presence")).on(metadata);
                 try (Run plain = tool.args("--elb", moto.classic()).start().says("ready");
                         Run polling = tool.args("--elb", web, "--leave-on", "spot,scale-in")
                                 .start()
@@ -243,14 +263,16 @@ class ElbPresenceBench {
     /** Compares a registration that exits with the same call from boto3, also with a round trip. */
     private static Measurements registrations(TlsFront aws, Moto moto, String id, int runs) {
         Measurements measured = new Measurements();
-        String ours = "elb-presence --register-only";
+        String ours = ToolRunner.bundleRow("elb-presence");
         String theirs = "one call from python3 and boto3";
         for (int run = 1; run <= runs; run++) {
             System.err.printf("run %d: --register-only%n", run);
             for (Duration roundTrip : TlsFront.ROUND_TRIPS) {
                 aws.roundTrip(roundTrip);
-                ToolRunner tool = ToolRunner.installed("elb-presence").args("--register-only", "--instance-id", id);
-                measured.addRun(ours, tool.args("--elb", moto.classic()), aws);
+                ToolRunner.ways("elb-presence")
+                        .forEach((name, tool) -> measured.addRun(
+                                name, tool.args("--register-only", "--instance-id", id, "--elb", moto.classic()), aws));
+                measured.addRatiosToBundle("elb-presence", aws::row);
                 if (isThere("python3", "-c", "import boto3")) {
                     ToolRunner script = ToolRunner.command("python3", "-c", BOTO3_CALL, moto.classic(), id);
                     measured.addRun(theirs, script.env("AWS_DEFAULT_REGION", Moto.REGION), aws);

@@ -70,7 +70,7 @@ class EtcdAwsClusterBench {
         System.setProperty("aws.secretAccessKey", "test");
         System.setProperty("aws.region", Moto.REGION);
         int runs = args.length == 2 ? Integer.parseInt(args[1]) : 3;
-        progress("installing the tool");
+        progress("building the tool");
         Map<String, Function<Node, ToolRunner>> contestants = new LinkedHashMap<>();
         ToolRunner.ways("etcd-aws-cluster").forEach((name, tool) -> contestants.put(name, node -> node.own(tool)));
         contestants.put(SHELL_NAME, EtcdAwsClusterBench::shell);
@@ -97,6 +97,7 @@ class EtcdAwsClusterBench {
                     into.addRun(c.getKey(), c.getValue().apply(newcomer), aws);
                     removeUnstarted(cluster);
                 }
+                results.addRatiosToBundle("etcd-aws-cluster", aws::row);
             }
         }
         return results;
@@ -117,6 +118,7 @@ class EtcdAwsClusterBench {
                     into.addRun(c.getKey(), c.getValue().apply(nodes.get(0)), aws);
                     others.forEach(ToolRun::exit);
                 }
+                results.addRatiosToBundle("etcd-aws-cluster", aws::row);
             }
         }
         return results;

@@ -44,10 +44,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * ROLLCALL_BENCH_MB lists the database sizes in MB. The default is "100,1000". ROLLCALL_BENCH_BASELINE can name another installed
- * etcd-aws-cluster, such as that of the last release, which is then measured too.
- */
+/** ROLLCALL_BENCH_MB lists the database sizes in MB. The default is "100,1000". */
 @NullMarked
 class EtcdBackupBench {
     private static final String THEIRS = "etcdctl and aws s3 cp";
@@ -93,11 +90,8 @@ class EtcdBackupBench {
         this.aws = aws;
         this.bucket = bucket;
         methods.put(THEIRS, new Method(withEtcd(shell(SAVE)), shell(RESTORE).args(node.dataDir.toString())));
-        methods.put("etcd-aws-cluster, installed", using(ToolRunner.installed("etcd-aws-cluster"), "current"));
-        String baseline = System.getenv("ROLLCALL_BENCH_BASELINE");
-        if (baseline != null) {
-            methods.put("etcd-aws-cluster, baseline", using(ToolRunner.command(baseline), "baseline"));
-        }
+        ToolRunner.ways("etcd-aws-cluster")
+                .forEach((name, tool) -> methods.put(name, using(tool, "method" + methods.size())));
     }
 
     public static void main(String... args) throws IOException {
@@ -143,6 +137,7 @@ class EtcdBackupBench {
             bucket.clear();
             System.gc();
             methods.forEach((name, method) -> measure(results, name, method.backUp()));
+            results.addRatiosToBundle("etcd-aws-cluster", way -> way);
         }
         return results;
     }
@@ -158,6 +153,7 @@ class EtcdBackupBench {
                 }
                 Servers.delete(node.dataDir);
             });
+            results.addRatiosToBundle("etcd-aws-cluster", way -> way);
         }
         return results;
     }

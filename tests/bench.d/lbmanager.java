@@ -159,7 +159,7 @@ class LbManagerBench {
         try (EtcdServer etcd = EtcdServer.start();
                 StandInElb aws = StandInElb.start()) {
             populate(aws, etcd, 1_000);
-            try (Run run = newestInstalled(aws, etcd, "--resync", "10s").start()) {
+            try (Run run = profiled(aws, etcd, "--resync", "10s").start()) {
                 says(run, "lbmanager: ready");
                 // The first calls of a JVM are slower, and a daemon runs for a long time.
                 latencies(aws, etcd, 0, 50);
@@ -223,10 +223,9 @@ class LbManagerBench {
         return sorted[(sorted.length * percent + 99) / 100 - 1];
     }
 
-    /** Returns the installed command on the newest JDK. It inherits {@code ROLLCALL_JAVA_OPTIONS}, for profiling. */
-    private static ToolRunner newestInstalled(StandInElb aws, EtcdServer etcd, String... args) {
-        List<ToolRunner> ways = List.copyOf(ToolRunner.ways("lbmanager").values());
-        return withEtcdctl(ways.get(ways.size() - 1), aws, etcd)
+    /** Returns the bundle's command. It inherits {@code ROLLCALL_JAVA_OPTIONS}, for profiling. */
+    private static ToolRunner profiled(StandInElb aws, EtcdServer etcd, String... args) {
+        return withEtcdctl(ToolRunner.bundled("lbmanager"), aws, etcd)
                 .env("ROLLCALL_JAVA_OPTIONS", System.getenv().getOrDefault("ROLLCALL_JAVA_OPTIONS", ""))
                 .args("--aws-rate", "50")
                 .args(args);
@@ -238,7 +237,7 @@ class LbManagerBench {
 
     private static ToolRunner manager(StandInElb aws, EtcdServer etcd, String... args) {
         return aws.https()
-                .serving(ToolRunner.installed("lbmanager"))
+                .serving(ToolRunner.bundled("lbmanager"))
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .args("--aws-rate", "50")
                 .args(args);
@@ -401,8 +400,8 @@ class LbManagerBench {
                 secureEtcd.put(key(name(0), member), "");
             }
             contestants.put(
-                    "lbmanager installed, etcd with TLS",
-                    ToolRunner.installed("lbmanager")
+                    ToolRunner.bundleRow("lbmanager") + ", etcd with TLS",
+                    ToolRunner.bundled("lbmanager")
                             .args("--once", "--endpoints", secureEtcd.url().toString())
                             .args(secureEtcd.tlsOptions()));
             for (int run = -1; run < runs; run++) {
@@ -425,6 +424,7 @@ class LbManagerBench {
                 throw new IllegalStateException(who + " has not registered the member");
             }
         });
+        into.addRatiosToBundle("lbmanager", https::row);
         if (contestants.containsKey(BOTO3)) {
             contestants.keySet().forEach(who -> into.addRatio(https.row(who), "relative to boto3", https.row(BOTO3)));
         }
@@ -483,7 +483,7 @@ class LbManagerBench {
         try (EtcdServer etcd = EtcdServer.start();
                 StandInElb aws = StandInElb.start()) {
             populate(aws, etcd, keys / 100);
-            ToolRunner manager = newestInstalled(aws, etcd, "--resync", resync + "s");
+            ToolRunner manager = profiled(aws, etcd, "--resync", resync + "s");
             long start = System.nanoTime();
             try (Run run = manager.start()) {
                 says(run, "lbmanager: ready");
@@ -534,7 +534,7 @@ class LbManagerBench {
             Run standBy;
 
             Run start(String... args) {
-                return ToolRunner.installed("lbmanager")
+                return ToolRunner.bundled("lbmanager")
                         .aws(aws.url())
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                         .args("--resync", "10s")

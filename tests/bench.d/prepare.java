@@ -1,5 +1,5 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-//DESCRIPTION Installs the commands that the benchmarks run.
+//DESCRIPTION Builds the commands that the benchmarks run, and prints the sizes of the bundles.
 //JAVA 17+
 //COMPILE_OPTIONS -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC
 //RUNTIME_OPTIONS -Djava.util.logging.config.file=/dev/null
@@ -19,18 +19,31 @@
 //DEPS org.awaitility:awaitility:4.3.0
 //SOURCES ../src/main/java/io/github/rollcall/harness/*.java
 
+import io.github.rollcall.harness.Bundles;
+import io.github.rollcall.harness.Measurements;
 import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** With {@code tests/bench --commands}, later benchmarks use these commands and start measuring immediately. */
 @NullMarked
 class PrepareBench {
-    public static void main(String... args) {
+    public static void main(String... args) throws IOException {
+        Measurements sizes = new Measurements();
         for (String tool : List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager")) {
-            System.err.println("installing " + tool);
+            System.err.println("building " + tool);
             ToolRunner.ways(tool);
+            Path bundle = ToolRunner.commandsFolder().resolve("bundles").resolve(Bundles.fileName(tool, ".tar.gz"));
+            Path root = Bundles.root(tool, ToolRunner.commandsFolder().resolve("unpacked"));
+            String usage =
+                    ToolRunner.command("du", "-sk", root.toString()).run().out();
+            sizes.add(tool, "download MiB", Files.size(bundle) / 1048576.0);
+            sizes.add(tool, "on disk MiB", Long.parseLong(usage.split("\t", -1)[0]) / 1024.0);
         }
+        System.out.printf("bundles%n%s", sizes);
         System.exit(0);
     }
 }

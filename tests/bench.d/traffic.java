@@ -100,7 +100,7 @@ class TrafficBench {
     }
 
     private static List<Row> rows(Pattern selection) {
-        ToolRunner tool = ToolRunner.installed("elb-presence");
+        ToolRunner tool = ToolRunner.bundled("elb-presence");
         List<Contender> contenders = List.of(
                 Contender.NO_TOOL,
                 Contender.boto3(),

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -67,6 +68,15 @@ public final class Measurements {
     /** Adds the wall time of a contestant's last run as a multiple of another contestant's last run. */
     public void addRatio(String contestant, String figure, String other) {
         add(contestant, figure, lastWallTime(contestant) / lastWallTime(other));
+    }
+
+    /** Adds the last wall time of each of a tool's other {@link ToolRunner#ways} as a multiple of that of its bundle. */
+    public void addRatiosToBundle(String alias, UnaryOperator<String> row) {
+        String bundle = row.apply(ToolRunner.bundleRow(alias));
+        ToolRunner.ways(alias).keySet().stream()
+                .map(row)
+                .filter(way -> !way.equals(bundle) && figures.containsKey(way))
+                .forEach(way -> addRatio(way, "relative to bundle", bundle));
     }
 
     private double lastWallTime(String contestant) {

@@ -123,18 +123,15 @@ public final class ToolRunner implements ToolCommand {
      * home needed. Nothing else is in its folder, but that {@code clustercron} and {@code elb-presence} have one together.
      */
     public static ToolRunner installed(String alias) {
-        return installed(alias, NEWEST_JDK);
-    }
-
-    private static ToolRunner installed(String alias, Path jdk) {
-        return INSTALLED.computeIfAbsent(alias + " on " + jdk, tool -> {
-            Path folder = Commands.FOLDER.resolve(jdk.getFileName()).resolve(TOGETHER.contains(alias) ? "two" : alias);
+        return INSTALLED.computeIfAbsent(alias, tool -> {
+            Path folder =
+                    Commands.FOLDER.resolve(NEWEST_JDK.getFileName()).resolve(TOGETHER.contains(alias) ? "two" : alias);
             Path bin = folder.resolve("bin");
             if (Commands.PREPARED != null && Files.isExecutable(bin.resolve(alias))) {
                 return command(bin.resolve(alias).toString());
             }
             // The commands are for all users, whatever root's umask is.
-            Run install = withoutJbang("Install", jdk)
+            Run install = withoutJbang("Install", NEWEST_JDK)
                     .under("sh", "-c", "umask 077; exec \"$@\"", "sh")
                     .args(alias, "--from", built().toString(), "--to", bin.toString())
                     .args("--systemd", "--unit-dir", folder.resolve("units").toString())
@@ -149,19 +146,46 @@ public final class ToolRunner implements ToolCommand {
         });
     }
 
+    /** Returns a tool as the command of its unpacked bundle, which the {@link #NEWEST_JDK} builds. */
+    public static ToolRunner bundled(String alias) {
+        return INSTALLED.computeIfAbsent(alias + " as a bundle", tool -> {
+            Path bundles = Commands.FOLDER.resolve("bundles");
+            Path unpacked = Commands.FOLDER.resolve("unpacked");
+            if (!Files.exists(bundles.resolve(Bundles.fileName(alias, ".tar.gz")))) {
+                Bundles.build(alias, bundles);
+            }
+            if (!Files.exists(Bundles.root(alias, unpacked))) {
+                Bundles.unpack(alias, bundles, unpacked);
+            }
+            return Bundles.command(alias, Bundles.root(alias, unpacked));
+        });
+    }
+
+    /** Returns the folder whose subfolders {@code bundles} and {@code unpacked} have the results of {@link #bundled}. */
+    public static Path commandsFolder() {
+        return Commands.FOLDER;
+    }
+
+    /** Returns the name of a tool's bundle among its {@link #ways}. */
+    public static String bundleRow(String alias) {
+        return alias + ", bundle";
+    }
+
     /**
-     * Returns the ways to start a tool in a benchmark, by their names in a table. The last one is the command that is installed on
-     * the newest JDK. {@code tests/bench --full} adds JBang, and the command on the JDK of this process.
+     * Returns the ways to start a tool in a benchmark, by their names in a table. The first is the unpacked bundle.
+     * {@code tests/bench --full} adds the installed command and JBang, and {@code --also} adds the commands in other folders.
      */
     public static Map<String, ToolRunner> ways(String alias) {
         Map<String, ToolRunner> ways = new LinkedHashMap<>();
-        List<Path> jdks = new ArrayList<>();
+        ways.put(bundleRow(alias), bundled(alias));
         if (System.getenv("ROLLCALL_BENCH_FULL") != null) {
+            ways.put(alias + ", installed", installed(alias));
             ways.put("./jbang " + alias, tool(alias));
-            jdks.add(Path.of(System.getProperty("java.home")));
         }
-        jdks.add(NEWEST_JDK);
-        jdks.forEach(home -> ways.put(alias + " installed, JDK " + release(home), installed(alias, home)));
+        System.getenv().getOrDefault("ROLLCALL_BENCH_ALSO", "").lines().forEach(folder -> {
+            String command = Path.of(folder, alias).toString();
+            ways.put(command, command(command));
+        });
         return ways;
     }
 
