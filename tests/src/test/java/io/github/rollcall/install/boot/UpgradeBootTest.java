@@ -8,7 +8,9 @@ import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.install.GitHubStandIn;
+import io.github.rollcall.install.Maintainer;
 import io.github.rollcall.install.Publisher;
+import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Boots the last release's own recipe and bundle, and then follows the guide for an upgrade and a rollback. */
+/** Boots the last release's own recipe, bundle and package, and then follows the guide for an upgrade and a rollback. */
 class UpgradeBootTest extends GuideScene {
     private static final Release LAST = Release.newest();
 
@@ -28,10 +30,9 @@ class UpgradeBootTest extends GuideScene {
         String daemon = mainPid(guest);
         String units = guest.sh("cat /etc/systemd/system/elb-presence@.service");
         assertRuns(guest, LAST.toString());
-        guide.with("OLD_VERSION", LAST.toString());
+        guide.with("OLD_VERSION", LAST.toString()).with("NEW_VERSION", ToolRunner.version());
 
         guide.run(guest, "sh /run/new.sh");
-        guest.sh("echo OPTIONS=--soft-drain >> /etc/default/elb-presence-nginx");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
         assertThat(aws.calls("DeregisterTargets")).isZero();
@@ -39,13 +40,14 @@ class UpgradeBootTest extends GuideScene {
         assertRuns(guest, ToolRunner.version());
         guest.sh("test -s " + WebScene.EXCLUSION);
 
-        String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
-        guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
-        guide.save(guest, "[Service]", dropIns + "/override.conf");
+        prepareTheRollback(guest, "ExecStart=/usr/local/bin/");
         assertThat(guide.run(guest, "sh /run/old.sh")).contains("\nelb-presence " + LAST);
         assertRuns(guest, LAST.toString());
-        assertThat(guest.sh("xargs -0 < /proc/" + mainPid(guest) + "/cmdline")).contains("--drain-timeout 45s");
+        assertThat(commandLine(guest)).contains("--drain-timeout 45s").doesNotContain("--soft-drain");
         assertThat(guest.sh("cat /etc/systemd/system/elb-presence@.service")).isEqualTo(units);
+
+        replaceTheBundleWithThePackage(guest);
+        followTheStepsForPackages(guest);
 
         guide.run(workstation, "create-launch-template-version");
         fleet.terminate(List.of(instance.id()));
@@ -53,12 +55,58 @@ class UpgradeBootTest extends GuideScene {
         guide.assertFollowed();
     }
 
+    /** Turns the instance into a host that has only the last release's Debian package. */
+    private static void replaceTheBundleWithThePackage(Guest guest) {
+        guest.sh(
+                """
+                set -e
+                systemctl disable --now elb-presence@nginx
+                rm -r /opt/elb-presence-* /usr/local/bin/elb-presence /etc/needrestart/conf.d/rollcall-*
+                rm -r /etc/systemd/system/elb-presence@* /etc/systemd/system/server-with-presence.service
+                printf 'TARGET_GROUP=web\\nOPTIONS=--soft-drain\\n' > /etc/default/elb-presence-nginx
+                curl -fsSL -o /run/first.deb https://github.com/%s/releases/download/v%s/elb-presence_%s_%s.deb
+                dpkg -i /run/first.deb
+                systemctl enable --now elb-presence@nginx
+                """
+                        .formatted(GitHubStandIn.REPOSITORY, LAST, LAST, "$(dpkg --print-architecture)"));
+    }
+
+    private void followTheStepsForPackages(Guest guest) throws IOException {
+        Path deb = Packed.bundle("elb-presence", ".deb");
+        Files.copy(deb, github.release(Maintainer.TAG).resolve(deb.getFileName()));
+        String daemon = mainPid(guest);
+
+        guide.run(guest, "/run/new.deb");
+        guide.run(guest, "--check-unit");
+        assertThat(mainPid(guest)).isEqualTo(daemon);
+        guide.run(guest, "systemctl restart");
+        assertThat(commandLine(guest)).contains("/usr/lib/rollcall/", "/rollcall-" + ToolRunner.version() + ".jar");
+
+        prepareTheRollback(guest, "ExecStart=/usr/bin/");
+        assertThat(guide.run(guest, "/run/old.deb")).contains("\nelb-presence " + LAST);
+        assertThat(commandLine(guest))
+                .contains("/rollcall-" + LAST + ".jar", "--drain-timeout 45s")
+                .doesNotContain("--soft-drain");
+        assertThat(moto.targets("web")).hasSize(1);
+    }
+
+    /** Follows the section on 0.7.0. Its steps must also work with the last release. */
+    private void prepareTheRollback(Guest guest, String dropIn) {
+        String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
+        guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
+        guide.run(guest, "s/--soft-drain//");
+        guide.save(guest, dropIn, dropIns + "/override.conf");
+    }
+
     /** Boots the last release's own user data from a publication, as a launch template that was never changed does. */
     private Fleet.Instance installTheLastRelease() throws Exception {
         Path checkout = LAST.export(folder.resolve("release"));
         addBundle(checkout, site.resolve("bundles"));
         new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
-        String userData = userData("elb-presence.yaml").replace("ELB_NAME=web", "TARGET_GROUP=web");
+        String userData = userData("elb-presence.yaml")
+                .replace("ELB_NAME=web", "TARGET_GROUP=web")
+                // The fleet guide adds this option.
+                .replaceFirst("(?m)^( *)TARGET_GROUP=web$", "$0\n$1OPTIONS=--soft-drain");
         Files.writeString(workstation.folder().resolve("user-data.yaml"), userData);
         // This version is published to the same folder before the instance boots.
         publish("elb-presence");
@@ -78,7 +126,8 @@ class UpgradeBootTest extends GuideScene {
     /** Releases before 0.6.0 have no installer and no user data, so this version's recipes are filled in for the old bundle. */
     private void provideTheLastReleaseOnGitHub(Path checkout) throws IOException {
         Path files = Files.createDirectory(github.release("v" + LAST));
-        Run copy = ToolRunner.command("sh", "-ec", "cp -r \"$0/examples/cloud-init\" examples; cp \"$1\"/*-$2-* \"$3\"")
+        Run copy = ToolRunner.command(
+                        "sh", "-ec", "cp -r \"$0/examples/cloud-init\" examples; cp \"$1\"/*[-_]$2[-_]* \"$3\"")
                 .args(
                         ToolRunner.root().toString(),
                         site.resolve("bundles").toString(),
@@ -98,7 +147,7 @@ class UpgradeBootTest extends GuideScene {
                 "#!/bin/sh\nexec '%s' --quiet \"$2\" ${4:+tools} '%s/scripts/ElbPresence.java'\n"
                         .formatted(jbang, checkout));
         Run run = ToolRunner.command(jbang, checkout + "/scripts/Install.java", "--from", checkout.toString())
-                .args("--bundle", bundles.toString(), "elb-presence")
+                .args("--bundle", bundles.toString(), "--deb", "elb-presence")
                 .start();
         assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
     }
@@ -108,7 +157,11 @@ class UpgradeBootTest extends GuideScene {
         return guest.sh("systemctl show --value -p MainPID " + WebScene.UNIT).strip();
     }
 
+    private static String commandLine(Guest guest) {
+        return guest.sh("xargs -0 < /proc/" + mainPid(guest) + "/cmdline");
+    }
+
     private static void assertRuns(Guest guest, String version) {
-        assertThat(guest.sh("cat /proc/" + mainPid(guest) + "/cmdline")).contains("/opt/elb-presence-" + version + "/");
+        assertThat(commandLine(guest)).contains("/opt/elb-presence-" + version + "/");
     }
 }
