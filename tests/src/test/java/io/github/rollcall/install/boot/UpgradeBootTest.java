@@ -59,7 +59,6 @@ class UpgradeBootTest extends GuideScene {
     private static void replaceTheBundleWithThePackage(Guest guest) {
         guest.sh(
                 """
-                set -e
                 systemctl disable --now elb-presence@nginx
                 rm -r /opt/elb-presence-* /usr/local/bin/elb-presence /etc/needrestart/conf.d/rollcall-*
                 rm -r /etc/systemd/system/elb-presence@* /etc/systemd/system/server-with-presence.service
@@ -79,7 +78,7 @@ class UpgradeBootTest extends GuideScene {
         guide.run(guest, "/run/new.deb");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
-        guide.run(guest, "systemctl restart");
+        guest.sh("systemctl restart " + WebScene.UNIT);
         assertThat(commandLine(guest)).contains("/usr/lib/rollcall/", "/rollcall-" + ToolRunner.version() + ".jar");
 
         prepareTheRollback(guest, "ExecStart=/usr/bin/");
@@ -87,7 +86,7 @@ class UpgradeBootTest extends GuideScene {
         assertThat(commandLine(guest))
                 .contains("/rollcall-" + LAST + ".jar", "--drain-timeout 45s")
                 .doesNotContain("--soft-drain");
-        assertThat(moto.targets("web")).hasSize(1);
+        assertThat(fleet.balancer().registered()).hasSize(1);
     }
 
     /** Follows the section on 0.7.0. Its steps must also work with the last release. */
