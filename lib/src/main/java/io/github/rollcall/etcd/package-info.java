@@ -4,6 +4,8 @@
  * <p>Safety rules, with their classes and tests:
  *
  * <ul>
+ *   <li>A connection that makes no progress is replaced: {@code EtcdChannel}, {@code EtcdCalls}. Tested by {@code QuietEtcdTest}.
+ *   <li>A client logs in only after etcd has refused it: {@code EtcdRefusal}, {@code EtcdLogin}. Tested by {@code EtcdRefusalTest}.
  *   <li>A lease counts as lost before its TTL ends: {@code Lease}. Tested by {@code LeaseRulesTest}.
  *   <li>A lock in etcd has one holder: {@code LeasedLock}. Tested by {@code LockRulesTest}.
  *   <li>An election has one leader: {@code LeaderElection}. Tested by {@code ElectionRulesTest}.
