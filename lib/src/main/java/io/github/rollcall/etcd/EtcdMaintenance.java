@@ -17,6 +17,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.github.rollcall.etcd.internal.AlarmNames;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -185,7 +186,10 @@ public final class EtcdMaintenance implements AutoCloseable {
         try {
             transfer(first, out);
         } catch (RollcallException e) {
-            if (first.hasReceived() || !endpoint.login.renewAfter(e, token)) {
+            boolean isRefused =
+                    !first.hasReceived() && EtcdRefusal.in(e.problem()).isPresent();
+            // Without a leader, a login could only time out, and would delay the final backup from the database file.
+            if (!isRefused || report().leaderId() == 0 || !endpoint.login.renewAfter(e, token)) {
                 throw e;
             }
             transfer(newSnapshot(), out);

@@ -2,6 +2,7 @@ package io.github.rollcall.etcd.secured;
 
 import static io.github.rollcall.etcd.secured.SecuredCluster.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
@@ -98,6 +99,23 @@ class LoginRuleTest {
         }
 
         assertThat(snapshot.size() % 512).as("whole pages and a digest").isEqualTo(32);
+    }
+
+    /** A login would fail only after its timeout, and would delay the final backup from the database file. */
+    @Test
+    void aRefusedSnapshotWithoutAQuorumTriesNoLogin() {
+        Assumptions.assumeFalse(Servers.areNewest(), "newer versions already refuse the status");
+        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
+        Node second = cluster.lab.scale(2).get(0);
+        cluster.join(second);
+        second.kill();
+
+        try (EtcdMaintenance member = maintenance(cluster.options("--watch"))) {
+            await().until(() -> member.report().leaderId() == 0);
+
+            assertThatThrownBy(() -> member.snapshot(new ByteArrayOutputStream()))
+                    .hasMessageEndingWith("auth: user not found");
+        }
     }
 
     @Test
