@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The responses are taken from the source of etcd 3.4.23, 3.5.30 and 3.6. */
 class EtcdRefusalTest {
-    private final RollcallException noUser =
-            failure(Status.Code.INVALID_ARGUMENT, "etcdserver: user name is empty");
+    private final RollcallException noUser = failure(Status.Code.INVALID_ARGUMENT, "etcdserver: user name is empty");
 
     private final AtomicInteger logins = new AtomicInteger();
 
