@@ -1,5 +1,5 @@
-# Builds an image from a bundle on an empty base. The image has the bundle, a shell for its launcher, and the C libraries
-# that they load. Only the base of the first stage is downloaded.
+# Builds an image from a bundle on an empty base. The image has the bundle, a shell for its launcher, setsid for the jobs
+# of clustercron, and the C libraries that they load. Only the base of the first stage is downloaded.
 #   ./jbang install --bundle site/bundles etcd-presence
 #   docker build -t etcd-presence --build-arg BUNDLE=etcd-presence-VERSION-linux-amd64 -f examples/docker/Dockerfile site/bundles
 #   docker run etcd-presence --help
@@ -12,7 +12,8 @@ WORKDIR /image
 RUN set -e; mkdir -m 1777 tmp; mkdir bin etc run var; \
     cp -L /bin/sh /bin/readlink bin/; \
     for program in /bin/base64 /usr/bin/base64; do [ ! -f $program ] || cp -L $program bin/; done; \
-    for part in bin/* opt/*/lib/runtime/bin/java opt/*/lib/runtime/lib/*.so opt/*/lib/runtime/lib/server/*.so; do \
+    [ ! -f /usr/bin/setsid ] || cp -L --parents /usr/bin/setsid .; \
+    for part in bin/* usr/bin/* opt/*/lib/runtime/bin/java opt/*/lib/runtime/lib/*.so opt/*/lib/runtime/lib/server/*.so; do \
       LD_LIBRARY_PATH=$(echo opt/*/lib/runtime/lib/server) $(echo /lib*/ld-linux*.so.*) --list "$part" || true; \
     done | sed -n 's/.*\(=> \|^\t\)\(\/[^ ]*\) (.*/\2/p' | sort -u | while read -r library; do \
       case $library in *opt/*) ;; *) cp -L --parents "$library" . ;; esac; \

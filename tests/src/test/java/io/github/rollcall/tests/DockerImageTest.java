@@ -56,6 +56,16 @@ class DockerImageTest {
                             "run", "--rm", "--network=none", "--entrypoint=/bin/sh", "elb-presence", "-c", UID))
                     .contains("65534");
 
+            // clustercron starts every job with this program, and all images are built alike.
+            assertThat(docker.docker(
+                            "run",
+                            "--rm",
+                            "--network=none",
+                            "--entrypoint=/usr/bin/setsid",
+                            "elb-presence",
+                            "--version"))
+                    .contains("util-linux");
+
             // The original's documented line configures everything through variables.
             docker.docker(
                     "run",
@@ -122,6 +132,9 @@ class DockerImageTest {
                 .args(java + "libjli.so", java + "server/libjvm.so")
                 .run();
         assertThat(made.exit()).as("%s", made).isZero();
+        Files.copy(
+                Path.of("/usr/bin/setsid"),
+                Files.createDirectories(base.resolve("usr/bin")).resolve("setsid"));
         docker.importImage(base, "base", "ENV PATH=/bin");
         String bundle = Packed.bundle(tool, ".tar.gz").getFileName().toString();
         // Of another version and processor, as they stand in a folder that is published.
