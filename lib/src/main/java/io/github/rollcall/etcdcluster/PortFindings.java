@@ -16,7 +16,7 @@ final class PortFindings {
         if (probe.status() != null && probe.client().problem() == null) {
             return Finding.ok("etcd " + probe.status().version() + " responds at " + probe.clientUrl());
         }
-        if (probe.isServingWithoutStatus()) {
+        if (probe.client().servesWithoutStatus()) {
             return Finding.ok("etcd responds at " + probe.clientUrl());
         }
         return failure(probe.client(), probe.clientUrl(), probe.peer().list() != null, "--cacert, --cert and --user");

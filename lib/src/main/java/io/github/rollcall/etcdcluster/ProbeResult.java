@@ -31,9 +31,19 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
      * @param list the members that it lists; on a peer port it is there when another member could talk to it, too
      * @param offer what etcd-aws-cluster publishes on a peer port as long as no etcd runs
      * @param problem what came in place of an answer that can be understood
+     * @param servesWithoutStatus whether the member has denied its status, but has confirmed a read before it listed the members
      */
     record Port(
-            PortState state, EtcdStatus status, EtcdMembership list, BootstrapOffer offer, RollcallException problem) {
+            PortState state,
+            EtcdStatus status,
+            EtcdMembership list,
+            BootstrapOffer offer,
+            RollcallException problem,
+            boolean servesWithoutStatus) {
+        Port(PortState state, EtcdStatus status, EtcdMembership list, BootstrapOffer offer, RollcallException problem) {
+            this(state, status, list, offer, problem, false);
+        }
+
         static Port unanswered(PortState state) {
             return new Port(state, null, null, null, null);
         }
@@ -42,9 +52,8 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
             return new Port(PortState.OPEN, null, null, null, problem);
         }
 
-        /** Returns the result for a client port that has denied its status, but has confirmed a read and listed the members. */
         static Port listedWithQuorum(EtcdMembership list) {
-            return new Port(PortState.OPEN, null, list, null, null);
+            return new Port(PortState.OPEN, null, list, null, null, true);
         }
 
         /** Why no member of the cluster was found there. */
@@ -91,7 +100,7 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
     /** Classifies the result. The predicate recognizes the member list of a new cluster that has never had a quorum. */
     Kind kind(Predicate<EtcdMembership> isFounding) {
         EtcdStatus status = status();
-        if (isServingWithoutStatus()) {
+        if (client.servesWithoutStatus) {
             return Kind.SERVING;
         }
         if (status != null && status.leader() != 0 && (status.learner() || list() != null)) {
@@ -110,11 +119,6 @@ record ProbeResult(String who, String clientUrl, String peerUrl, Port client, Po
             return Kind.NO_DATA;
         }
         return client.state == PortState.SILENT || peer.state == PortState.SILENT ? Kind.SILENT : Kind.NOT_LISTENING;
-    }
-
-    /** Returns true if the result for the client port is that of {@link Port#listedWithQuorum}. */
-    boolean isServingWithoutStatus() {
-        return client.status == null && client.list != null;
     }
 
     EtcdStatus status() {
