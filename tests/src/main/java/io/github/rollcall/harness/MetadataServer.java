@@ -182,7 +182,7 @@ public final class MetadataServer implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
-    /** How many GETs came without a good token, as IMDSv1 would send them. */
+    /** How many GETs for metadata came without a token, as IMDSv1 would send them. */
     public int requestsWithoutToken() {
         return withoutToken.get();
     }
@@ -239,7 +239,10 @@ public final class MetadataServer implements AutoCloseable {
     private void giveData(HttpExchange exchange) throws IOException {
         String token = exchange.getRequestHeaders().getFirst("X-aws-ec2-metadata-token");
         if (token == null || !tokens.contains(token)) {
-            withoutToken.incrementAndGet();
+            // A client of a closed server can reach this one if the port is reused. It sends another path or an unknown token.
+            if (token == null && exchange.getRequestURI().getPath().startsWith("/latest/")) {
+                withoutToken.incrementAndGet();
+            }
             answer(exchange, 401, "Unauthorized");
         } else if (mood == Mood.UNAUTHORIZED) {
             answer(exchange, 401, "Unauthorized");
