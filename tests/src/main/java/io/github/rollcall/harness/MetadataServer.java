@@ -239,7 +239,8 @@ public final class MetadataServer implements AutoCloseable {
     private void giveData(HttpExchange exchange) throws IOException {
         String token = exchange.getRequestHeaders().getFirst("X-aws-ec2-metadata-token");
         if (token == null || !tokens.contains(token)) {
-            // A client of a closed server can reach this one if the port is reused. It sends another path or an unknown token.
+            // A client of a closed server can reach this one if the port is reused.
+            // It sends another path or an unknown token.
             if (token == null && exchange.getRequestURI().getPath().startsWith("/latest/")) {
                 withoutToken.incrementAndGet();
             }
