@@ -88,8 +88,8 @@ class WebGroupGuideTest extends GuideScene {
                 .satisfies(replacement ->
                         assertThat(replacement.lifecycle().completions()).containsExactly("ready CONTINUE"));
         assertThat(scaledIn.lifecycle().completions()).containsExactly("drain CONTINUE");
-        assertThat(fleet.lastJournal(scaledIn))
-                .containsSubsequence("tg/web: deregistered", "tg/web: drained", "hook/drain: lifecycle hook completed");
+        // The completion ends the instance, which may not get to log it. The drain must therefore precede it.
+        assertThat(fleet.lastJournal(scaledIn)).containsSubsequence("tg/web: deregistered", "tg/web: drained");
 
         interrupted.metadata().spotNotice("terminate", Instant.now().plusSeconds(120));
         interrupted.guest().eventually("the instance is drained", () -> journal(interrupted)
