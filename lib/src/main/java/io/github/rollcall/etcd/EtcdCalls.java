@@ -3,6 +3,7 @@ package io.github.rollcall.etcd;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.github.rollcall.etcd.EtcdEndpoints.Turn;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.grpc.CallOptions;
@@ -42,6 +43,10 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Sends {@link #HAS_LEADER} with one call, even if the other calls do without it. */
+    private static final CallOptions.Key<Boolean> NEEDS_LEADER =
+            CallOptions.Key.createWithDefault("needsLeader", false);
+
     final EtcdEndpoints endpoints;
     final EtcdLogin login;
 
@@ -69,7 +74,11 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
 
     /** Starts a call for which jetcd's client has no method. */
     <Q, A> Future<A> send(MethodDescriptor<Q, A> method, Q request, Duration limit) {
-        CallOptions timed = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+        return send(method, request, limit, CallOptions.DEFAULT);
+    }
+
+    private <Q, A> Future<A> send(MethodDescriptor<Q, A> method, Q request, Duration limit, CallOptions options) {
+        CallOptions timed = options.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
         return ClientCalls.futureUnaryCall(newCall(method, timed), request);
     }
 
@@ -99,7 +108,7 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
                 login.token().ifPresent(token -> headers.put(TOKEN, token));
-                if (requireLeader) {
+                if (requireLeader || options.getOption(NEEDS_LEADER)) {
                     headers.put(HAS_LEADER, "true");
                 }
                 Listener<A> outcome = new SimpleForwardingClientCallListener<>(listener) {
@@ -147,11 +156,15 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
         return status.withDescription(reason).withCause(failure);
     }
 
-    private String authenticate(AuthenticateRequest request) {
+    private String authenticate(AuthenticateRequest request, EtcdRefusal refusal) {
         // A member without a quorum cannot complete a login, so a long wait for it would be useless.
         Duration limit = requireLeader ? EtcdLogin.TIMEOUT : timeout;
+        // For compatibility, a certificate that names no user fails at once without a leader, so that the final backup
+        // is not
+        // delayed. Other callers keep waiting, because their login may succeed after an election.
+        CallOptions options = CallOptions.DEFAULT.withOption(NEEDS_LEADER, refusal == EtcdRefusal.UNKNOWN_USER);
         try {
-            return await(send(AuthGrpc.getAuthenticateMethod(), request, limit), limit)
+            return await(send(AuthGrpc.getAuthenticateMethod(), request, limit, options), limit)
                     .getToken();
         } catch (ExecutionException | TimeoutException e) {
             throw EtcdErrors.of(e, endpoints.names(), limit);

@@ -6,7 +6,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.net.PasswordAuthentication;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +38,17 @@ final class EtcdLogin {
     }
 
     private final @Nullable PasswordAuthentication user;
-    private final Function<AuthenticateRequest, String> authenticate;
+    private final BiFunction<AuthenticateRequest, EtcdRefusal, String> authenticate;
     private volatile State state = new State.LoggedOut();
 
     /**
      * Creates a login, which makes no request yet.
      *
      * @param user null if no password is configured
-     * @param authenticate sends the request and returns the token, or throws a {@link RollcallException}
+     * @param authenticate sends the request after the given refusal and returns the token, or throws a {@link RollcallException}
      */
-    EtcdLogin(@Nullable PasswordAuthentication user, Function<AuthenticateRequest, String> authenticate) {
+    EtcdLogin(
+            @Nullable PasswordAuthentication user, BiFunction<AuthenticateRequest, EtcdRefusal, String> authenticate) {
         this.user = user;
         this.authenticate = authenticate;
     }
@@ -65,29 +66,29 @@ final class EtcdLogin {
      * @throws RollcallException if the login fails
      */
     synchronized boolean renewAfter(RollcallException failure, Optional<String> sent) {
-        boolean canHelp = EtcdRefusal.in(failure.problem())
-                .filter(refusal -> refusal.isRepairedByLogin(sent.isPresent()))
-                .isPresent();
-        if (user == null || !canHelp) {
+        Optional<EtcdRefusal> repairable =
+                EtcdRefusal.in(failure.problem()).filter(refusal -> refusal.isRepairedByLogin(sent.isPresent()));
+        if (user == null || repairable.isEmpty()) {
             return false;
         }
         if (state instanceof State.Rejected rejected && System.nanoTime() - rejected.nanoTime() < TIMEOUT.toNanos()) {
             throw rejected.failure();
         }
         if (token().isEmpty() || token().equals(sent)) {
-            logIn(user);
+            logIn(user, repairable.get());
         }
         return true;
     }
 
-    private void logIn(PasswordAuthentication as) {
+    private void logIn(PasswordAuthentication as, EtcdRefusal refusal) {
         // etcd refuses a login that carries an unknown token.
         state = new State.LoggedOut();
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName(as.getUserName())
+                .setPassword(String.valueOf(as.getPassword()))
+                .build();
         try {
-            state = new State.LoggedIn(authenticate.apply(AuthenticateRequest.newBuilder()
-                    .setName(as.getUserName())
-                    .setPassword(String.valueOf(as.getPassword()))
-                    .build()));
+            state = new State.LoggedIn(authenticate.apply(request, refusal));
         } catch (RollcallException e) {
             if (!e.isTransient()) {
                 state = new State.Rejected(e, System.nanoTime());

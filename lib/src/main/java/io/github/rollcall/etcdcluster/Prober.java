@@ -163,7 +163,10 @@ class Prober implements AutoCloseable {
     }
 
     private static Port failed(EtcdStatus status, RollcallException failure) {
-        return new Port(PortState.OPEN, status, null, null, EtcdConnection.hasTimedOut(failure) ? null : failure);
+        // Without a leader, a login either times out or is rejected. Neither is a fault of the caller's settings.
+        boolean isUnanswered =
+                EtcdConnection.hasTimedOut(failure) || failure.problem().endsWith("etcdserver: no leader");
+        return new Port(PortState.OPEN, status, null, null, isUnanswered ? null : failure);
     }
 
     /** A linearizable read goes through a quorum; what the member lists afterwards is what the cluster agreed on. */

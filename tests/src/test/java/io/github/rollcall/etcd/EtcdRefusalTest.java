@@ -29,7 +29,7 @@ class EtcdRefusalTest {
     }
 
     private EtcdLogin login(Supplier<String> response) {
-        return new EtcdLogin(new PasswordAuthentication("user", new char[0]), request -> {
+        return new EtcdLogin(new PasswordAuthentication("user", new char[0]), (request, refusal) -> {
             logins.incrementAndGet();
             return response.get();
         });

@@ -118,6 +118,27 @@ class LoginRuleTest {
         }
     }
 
+    /** The final backup starts after these two requests, each of which uses a new connection. */
+    @Test
+    void anUnknownCertificateDoesNotWaitForALeader() {
+        Assumptions.assumeTrue(Servers.areNewest(), "etcd 3.4 reports its status to any caller");
+        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
+        Node second = cluster.lab.scale(2).get(0);
+        cluster.join(second);
+        try (EtcdMaintenance loggedIn = maintenance(cluster.options("--watch"))) {
+            await().ignoreExceptions().until(() -> loggedIn.report().leaderId() != 0);
+            second.kill();
+            await().until(() -> loggedIn.report().leaderId() == 0);
+        }
+
+        try (EtcdMaintenance member = maintenance(cluster.options("--watch"))) {
+            assertThatThrownBy(member::report).hasMessageEndingWith("etcdserver: no leader");
+        }
+        ToolRun probe = client().run();
+        assertExit(probe, ExitCode.TEMPORARY, "(leaderless");
+        assertThat(probe.out()).isEmpty();
+    }
+
     @Test
     void aSnapshotLogsInIfItIsTheFirstCall() throws IOException {
         start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
