@@ -159,9 +159,8 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
     private String authenticate(AuthenticateRequest request, EtcdRefusal refusal) {
         // A member without a quorum cannot complete a login, so a long wait for it would be useless.
         Duration limit = requireLeader ? EtcdLogin.TIMEOUT : timeout;
-        // For compatibility, a certificate that names no user fails at once without a leader, so that the final backup
-        // is not
-        // delayed. Other callers keep waiting, because their login may succeed after an election.
+        // If the certificate names no user, the login fails at once without a leader and does not delay the final
+        // backup. Other logins wait, as in earlier releases, because they may succeed after an election.
         CallOptions options = CallOptions.DEFAULT.withOption(NEEDS_LEADER, refusal == EtcdRefusal.UNKNOWN_USER);
         try {
             return await(send(AuthGrpc.getAuthenticateMethod(), request, limit, options), limit)

@@ -163,7 +163,7 @@ class Prober implements AutoCloseable {
     }
 
     private static Port failed(EtcdStatus status, RollcallException failure) {
-        // Without a leader, a login either times out or is rejected. Neither is a fault of the caller's settings.
+        // Without a leader, a login times out or fails with "no leader". Neither makes the member unreadable.
         boolean isUnanswered =
                 EtcdConnection.hasTimedOut(failure) || failure.problem().endsWith("etcdserver: no leader");
         return new Port(PortState.OPEN, status, null, null, isUnanswered ? null : failure);
