@@ -4,12 +4,14 @@ import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
+import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
 import io.github.rollcall.etcdcluster.internal.start.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,11 +25,14 @@ import org.jspecify.annotations.NullMarked;
 final class Preflight {
     private static final String QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
     private static final long DEFAULT_QUOTA = 2L << 30;
+    private static final Set<Verdict> STARTS_WITHOUT_RESTORE =
+            Set.of(Verdict.NEW, Verdict.JOIN, Verdict.REJOIN, Verdict.RESTART);
 
     private final InstalledEtcd installed;
     private final Map<String, String> variables;
     private final ToLongFunction<String> databaseSize;
     private final DecisionLog log;
+    private boolean isRestoreCommandChecked;
 
     /**
      * Creates the checks.
@@ -61,6 +66,25 @@ final class Preflight {
                 }
             }
             case UPDATE_PEER_URL, EJECT, REPLACE, LEAVE, PROMOTE, DONE, WAIT, REFUSE -> {}
+        }
+        if (STARTS_WITHOUT_RESTORE.contains(verdict) && view.options().restore().needsStore()) {
+            warnIfRestoreWouldFail();
+        }
+    }
+
+    /** Without this warning, a missing restore command would be noticed only after a total loss. */
+    private void warnIfRestoreWouldFail() {
+        if (isRestoreCommandChecked) {
+            return;
+        }
+        isRestoreCommandChecked = true;
+        try {
+            RestoreCommand.find(installed);
+        } catch (RollcallException e) {
+            // A command that is only slow, as at the first boot from a new volume, is not missing.
+            if (!e.isTransient()) {
+                log.warn("--restore would fail after a total loss", String.valueOf(e.getMessage()));
+            }
         }
     }
 

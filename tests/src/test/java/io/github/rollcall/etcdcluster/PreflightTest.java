@@ -151,6 +151,26 @@ class PreflightTest extends ClusterScene {
                 .hasMessageContaining("a restore needs " + needed);
     }
 
+    @ParameterizedTest
+    @CsvSource({"NEW, latest", "JOIN, latest", "REJOIN, etcd/old.db", "RESTART, latest"})
+    void aStartThatNeedsNoRestoreWarnsIfItCouldNotRestore(Verdict verdict, String choice) throws IOException {
+        options("--data-dir", folder + "/data", "--restore", choice);
+
+        assertThat(InProcess.logOf(() -> check(verdict)))
+                .contains("--restore would fail after a total loss", "a restore needs etcdutl");
+
+        install("etcdutl", "etcdutl version: 3.5.16");
+        assertThat(InProcess.logOf(() -> check(verdict))).doesNotContain("--restore");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NEW, never", "NEW, ''", "LEAVE, latest", "RESTORE, latest"})
+    void theRestoreCommandIsNotMissedOtherwise(Verdict verdict, String choice) {
+        options("--data-dir", folder + "/data", "--restore", choice);
+
+        assertThat(InProcess.logOf(() -> check(verdict))).doesNotContain("--restore");
+    }
+
     @Test
     void anEtcdWithoutAVersionIsReportedAndMayStart() throws IOException {
         servingAt(B, 2);
