@@ -138,7 +138,10 @@ public final class EtcdChecks {
                     "etcdctl role grant-permission ROLE --prefix=true " + permission + " " + prefix);
         }
         return e.problem().contains("database space exceeded")
-                ? Finding.failed(e.exit(), e.problem(), "compact and defragment etcd, then run etcdctl alarm disarm")
+                ? Finding.failed(
+                        e.exit(),
+                        e.problem(),
+                        "take a backup first, and follow docs/etcd-recovery.md#free-space-in-a-full-database")
                 : Finding.failed(e);
     }
 
