@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param problems one sentence for each label or record that is ignored, and for each conflict
  * @param warnings one sentence for each probable mistake
+ * @param isInSync true if etcd has all keys of the container, including the keys that it shares with other containers
  */
 @NullMarked
 public record ContainerView(
@@ -56,7 +57,12 @@ public record ContainerView(
                 : isInSync ? "published" : "not in etcd yet";
         Status.Subject subject = new Status.Subject(
                 presence.name(), level, summary, members, failure, isInSync ? null : lease.retryAt());
-        return new ContainerView(subject, problems, warnings, presence.isPublished(), isInSync, lease.losses());
+        boolean areSharedKeysInSync = presence.publication().filter(Publication::isActive).stream()
+                .flatMap(publication -> publication.announcements().stream())
+                .allMatch(announcement ->
+                        shared.getOrDefault(announcement.key(), lease).isInSync());
+        return new ContainerView(
+                subject, problems, warnings, presence.isPublished(), isInSync && areSharedKeysInSync, lease.losses());
     }
 
     private static Status.Member member(String name, LeasedKeys lease) {
