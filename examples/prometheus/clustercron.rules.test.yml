@@ -72,3 +72,25 @@ tests:
             exp_annotations:
               summary: "The clustercron metrics are more than 10 minutes old"
               runbook: "Run clustercron jobs on the exporting node. If etcd is unreachable, jobs that use it do not run either."
+  - name: the export moves to another node, and then that node is terminated
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_cron_report_timestamp_seconds{instance="a"}', values: "0+60x4 stale"}
+      - {series: 'rollcall_cron_report_timestamp_seconds{instance="b"}', values: "_x10 600+60x19 stale"}
+    alert_rule_test:
+      - {eval_time: 25m, alertname: RollcallCronReportMissing, exp_alerts: []}
+      - {eval_time: 39m, alertname: RollcallCronReportMissing, exp_alerts: []}
+      - eval_time: 40m
+        alertname: RollcallCronReportMissing
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "No node exports the clustercron metrics any more"
+              runbook: "No alert reports failed or overdue jobs meanwhile. Export the metrics on another node and in its user data, as docs/clustercron.md#alerts describes. If you stopped the export on purpose, silence this alert for one day."
+      - {eval_time: 25h, alertname: RollcallCronReportMissing, exp_alerts: []}
+  - name: a user without these metrics
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="a"}', values: "1x30"}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: RollcallCronReportMissing, exp_alerts: []}

@@ -32,8 +32,21 @@ groups:
           summary: "{{ $labels.cron_job }} has not succeeded within its --expect-every"
           runbook: "clustercron jobs shows whether a run hangs. If no run started, check cron and the master with clustercron --explain."
       - alert: RollcallCronReportStale
-        expr: time() - max(rollcall_cron_report_timestamp_seconds) > 600
+        # The second part finds a job whose reports are all old, while another node reports the jobs of another store.
+        expr: >-
+          time() - max(rollcall_cron_report_timestamp_seconds) > 600
+          or time() - min(max by (cron_job) (
+            rollcall_cron_overdue * 0 + ignoring (cron_job) group_left rollcall_cron_report_timestamp_seconds
+          )) > 600
         labels: {severity: page}
         annotations:
           summary: "The clustercron metrics are more than 10 minutes old"
           runbook: "Run clustercron jobs on the exporting node. If etcd is unreachable, jobs that use it do not run either."
+      - alert: RollcallCronReportMissing
+        # The delay covers the replacement of the exporting node.
+        expr: count(last_over_time(rollcall_cron_report_timestamp_seconds[1d])) unless count(rollcall_cron_report_timestamp_seconds)
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "No node exports the clustercron metrics any more"
+          runbook: "No alert reports failed or overdue jobs meanwhile. Export the metrics on another node and in its user data, as docs/clustercron.md#alerts describes. If you stopped the export on purpose, silence this alert for one day."

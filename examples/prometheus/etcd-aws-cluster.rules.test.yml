@@ -112,3 +112,17 @@ tests:
             exp_annotations:
               summary: "The etcd certificate peer-port on a expires within 30 days"
               runbook: "Renew it on every node. The status page of etcd-watch names its file or port."
+  - name: one node is replaced, and then the last node is terminated
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_etcd_coordinator{job="rollcall",instance="a"}', values: '1x4 stale'}
+      - {series: 'rollcall_etcd_coordinator{job="rollcall",instance="b"}', values: '_x5 1x14 stale'}
+    alert_rule_test:
+      - {eval_time: 24m, alertname: RollcallEtcdNodesGone, exp_alerts: []}
+      - eval_time: 26m
+        alertname: RollcallEtcdNodesGone
+        exp_alerts:
+          - exp_labels: {severity: page, job: rollcall}
+            exp_annotations:
+              summary: "No node of the etcd cluster is left"
+              runbook: "Check the Auto Scaling group and the scrape configuration. If the instances are gone, choose the steps in docs/etcd-recovery.md#etcd-recovery. If you retired the cluster, silence this alert for one day."

@@ -27,6 +27,16 @@ groups:
         annotations:
           summary: "No node takes etcd backups or removes dead members"
           runbook: "Check that etcd has a quorum and that etcd-watch is running on every node."
+      - alert: RollcallEtcdNodesGone
+        # Service discovery drops terminated instances, and the other alerts then have no series.
+        expr: >-
+          count by (job) (last_over_time(rollcall_etcd_coordinator[1d]) unless on (job, instance) up)
+          unless on (job) rollcall_etcd_coordinator
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "No node of the etcd cluster is left"
+          runbook: "Check the Auto Scaling group and the scrape configuration. If the instances are gone, choose the steps in docs/etcd-recovery.md#etcd-recovery. If you retired the cluster, silence this alert for one day."
       - alert: RollcallEtcdAlarm
         expr: max by (job) (rollcall_etcd_alarms > 0)
         for: 1m

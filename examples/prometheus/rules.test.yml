@@ -24,6 +24,9 @@ tests:
       # With --interval 1h.
       - {series: 'rollcall_docker_last_seen_timestamp_seconds{instance="e"}', values: '30x60'}
       - {series: 'rollcall_ready{instance="e"}', values: '1x60'}
+      # With --interval 1h, on standby.
+      - {series: 'rollcall_docker_last_seen_timestamp_seconds{instance="standby"}', values: '30x60'}
+      - {series: 'rollcall_ready{instance="standby"}', values: '0x60'}
       - {series: 'rollcall_lease_losses_total{instance="d"}', values: '0+1x60'}
       - {series: 'rollcall_container_out_of_sync{instance="d", container="web"}', values: '0x9 1x50'}
       - {series: 'up{job="rollcall", instance="a"}', values: '0x60'}
@@ -129,3 +132,61 @@ tests:
             exp_annotations:
               summary: "etcd-presence on d lost its leases 28 times in 15 minutes"
               runbook: "etcd is repeatedly unreachable for longer than --ttl. Check its disk and its leader changes."
+  - name: daemons that cannot do their job
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_announce_key_missing{instance="a"}', values: '0 1x20'}
+      - {series: 'rollcall_container_problems{instance="b", container="web"}', values: '1x20'}
+      - {series: 'rollcall_target_last_seen_timestamp_seconds{instance="c", target="elb/web"}', values: '0x20'}
+      - {series: 'rollcall_target_registered{instance="c", target="elb/web"}', values: '1x20'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RollcallNotAnnounced, exp_alerts: []}
+      - {eval_time: 15m, alertname: RollcallAwsSilent, exp_alerts: []}
+      - {eval_time: 20m, alertname: RollcallReplicasGone, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RollcallNotAnnounced
+        exp_alerts:
+          - exp_labels: {severity: page, instance: a}
+            exp_annotations:
+              summary: "lbmanager announce on a cannot write its key"
+              runbook: "The member gets no traffic without its key. etcd is unreachable or refuses the request. The log of announce shows the reason."
+      - eval_time: 10m
+        alertname: RollcallContainerProblems
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: b, container: web}
+            exp_annotations:
+              summary: "etcd-presence on b cannot announce web as its labels request"
+              runbook: "The container may get no traffic, or the wrong traffic. The status page of etcd-presence names each problem."
+      - eval_time: 17m
+        alertname: RollcallAwsSilent
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: c, target: elb/web}
+            exp_annotations:
+              summary: "elb-presence on c has not read its health in elb/web for 15 minutes"
+              runbook: "Open the status page of elb-presence on the instance to see the last error. Until AWS responds, a stop cannot deregister the instance."
+  # The set dns loses its leader after 10 minutes, and its instance after 20. The target b gets its label after 5 minutes.
+  - name: two sets of replicas
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_leader{instance="a", replica_set="dns"}', values: '1x10 0x9 stale'}
+      - {series: 'up{instance="a", replica_set="dns"}', values: '1x20 stale'}
+      - {series: 'rollcall_leader{instance="b"}', values: '1x4 stale'}
+      - {series: 'rollcall_leader{instance="b", replica_set="web"}', values: '_x5 1x40'}
+      - {series: 'up{instance="b", replica_set="web"}', values: '_x5 1x40'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RollcallTwoLeaders, exp_alerts: []}
+      - {eval_time: 30m, alertname: RollcallReplicasGone, exp_alerts: []}
+      - eval_time: 13m
+        alertname: RollcallNoLeader
+        exp_alerts:
+          - exp_labels: {severity: page, replica_set: dns}
+            exp_annotations:
+              summary: "No replica of lbmanager is the leader"
+              runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
+      - eval_time: 32m
+        alertname: RollcallReplicasGone
+        exp_alerts:
+          - exp_labels: {severity: page, replica_set: dns}
+            exp_annotations:
+              summary: "No replica of lbmanager is left"
+              runbook: "No load balancer is updated. Check the hosts of the replicas and their scrape configuration. If you removed lbmanager on purpose, silence this alert for one day."

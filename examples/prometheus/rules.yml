@@ -1,5 +1,8 @@
 # Alerts for the Rollcall daemons. Each runbook annotation names the first step. Test them with promtool test rules.
-# Name the Prometheus job that scrapes the daemons "rollcall". Otherwise no alert fires if all replicas of a daemon are down.
+# Name the Prometheus job that scrapes the daemons "rollcall". Otherwise no alert fires for most daemons that are down.
+# With EC2 service discovery, keep only running instances. Otherwise a stopped instance in a warm pool counts as down.
+# If you run several sets of lbmanager replicas, such as one for each --config-path, give the targets of each set their own value
+# of the label "replica_set". Each set has its own leader.
 groups:
   - name: rollcall
     rules:
@@ -18,6 +21,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is not registered with {{ $labels.target }} although its service runs"
           runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. --reassert registers it again."
+      - alert: RollcallAwsSilent
+        # elb-presence reads the health every 5 minutes. Its other gauges keep their last values during an outage.
+        expr: time() - rollcall_target_last_seen_timestamp_seconds > 900 and rollcall_target_registered == 1
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "elb-presence on {{ $labels.instance }} has not read its health in {{ $labels.target }} for 15 minutes"
+          runbook: "Open the status page of elb-presence on the instance to see the last error. Until AWS responds, a stop cannot deregister the instance."
       - alert: RollcallNoSuccess
         # Three times --resync, which is 60s by default.
         expr: time() - rollcall_lb_last_success_timestamp_seconds > 180 and on(instance) rollcall_leader == 1 unless rollcall_lb_held_back_changes > 0
@@ -34,15 +45,25 @@ groups:
           summary: "{{ $value }} removals from {{ $labels.load_balancer }} are held back"
           runbook: "Open http://127.0.0.1:9102/status.json on the instance to see which guard applies. Restore the keys, change the guard, or restart every replica with --accept-reset."
       - alert: RollcallNoLeader
-        expr: sum(rollcall_leader) == 0
+        expr: sum by (replica_set) (rollcall_leader) == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "No replica of lbmanager is the leader"
           runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
+      - alert: RollcallReplicasGone
+        # Service discovery drops a terminated instance, so RollcallNotReady does not report it.
+        expr: >-
+          count by (replica_set) (last_over_time(rollcall_leader[1d]) unless on (job, instance) up)
+          unless on (replica_set) rollcall_leader
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "No replica of lbmanager is left"
+          runbook: "No load balancer is updated. Check the hosts of the replicas and their scrape configuration. If you removed lbmanager on purpose, silence this alert for one day."
       - alert: RollcallTwoLeaders
         # Two replicas without --ha send every request twice, and a replica that is cut off from etcd registers old members again.
-        expr: sum(rollcall_leader) > 1
+        expr: sum by (replica_set) (rollcall_leader) > 1
         for: 2m
         labels: {severity: ticket}
         annotations:
@@ -63,6 +84,14 @@ groups:
         annotations:
           summary: "lbmanager on {{ $labels.instance }} has had no response from etcd for three resync intervals"
           runbook: "Run etcdctl endpoint status on that host. The load balancers stay unchanged during the outage."
+      - alert: RollcallNotAnnounced
+        # The gauge is 0 while announce is superseded, stopping, on standby or in a warm pool.
+        expr: rollcall_announce_key_missing == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "lbmanager announce on {{ $labels.instance }} cannot write its key"
+          runbook: "The member gets no traffic without its key. etcd is unreachable or refuses the request. The log of announce shows the reason."
       - alert: RollcallNotPublished
         expr: rollcall_container_out_of_sync == 1
         for: 2m
@@ -70,6 +99,14 @@ groups:
         annotations:
           summary: "The keys of {{ $labels.container }} on {{ $labels.instance }} are out of date in etcd"
           runbook: "etcd is unreachable or refuses the request. Open /readyz on the instance to see the reason."
+      - alert: RollcallContainerProblems
+        # The gauge exists only with --announce or --dns.
+        expr: rollcall_container_problems > 0 unless on (job, instance) rollcall_lifecycle_absent == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "etcd-presence on {{ $labels.instance }} cannot announce {{ $labels.container }} as its labels request"
+          runbook: "The container may get no traffic, or the wrong traffic. The status page of etcd-presence names each problem."
       - alert: RollcallNotReady
         expr: up{job="rollcall"} == 0
         for: 2m
@@ -79,7 +116,10 @@ groups:
           runbook: "Run systemctl status on the host. If the daemon is running, open /readyz to see the reason."
       - alert: RollcallDockerSilent
         # With a long --interval, Docker is rarely polled. The alert therefore also requires that the daemon is not ready.
-        expr: time() - rollcall_docker_last_seen_timestamp_seconds > 120 and on (job, instance) rollcall_ready == 0
+        # On standby or in a warm pool, the daemon is never ready.
+        expr: >-
+          time() - rollcall_docker_last_seen_timestamp_seconds > 120 and on (job, instance) rollcall_ready == 0
+          unless on (job, instance) rollcall_lifecycle_absent == 1
         for: 1m
         labels: {severity: page}
         annotations:

@@ -189,6 +189,10 @@ public final class Announcer implements Monitored {
 
     @Override
     public void addTo(Metrics metrics) {
+        metrics.gauge("rollcall_announce_key_missing", "1 while announce cannot write or renew its key", () -> {
+            AnnounceDaemon running = daemon;
+            return running != null && running.isKeyMissing() ? 1 : 0;
+        });
         lifecycle.addTo(metrics);
     }
 }

@@ -35,6 +35,10 @@ class MetricsTest {
     private static final Pattern OURS = Pattern.compile("rollcall_\\w+");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
+    /** These metrics need an option or a subcommand. {@link RealAlertsTest} tests their alerts. */
+    private static final Set<String> OPTIONAL =
+            Set.of("rollcall_lifecycle_absent", "rollcall_announce_key_missing", "rollcall_container_problems");
+
     /** What a metric is, as far as a scrape shows. */
     private record Metric(String name, String type, String help, Set<String> labels, Set<String> tools) {}
 
@@ -102,8 +106,8 @@ class MetricsTest {
                 + Files.readString(EXAMPLES.resolve("prometheus/rules.test.yml"));
 
         assertThat(OURS.matcher(all).results().map(MatchResult::group))
-                .filteredOn(name -> !name.equals("rollcall_lifecycle_absent"))
-                .as("metrics other than the one that needs --leave-on")
+                .filteredOn(name -> !OPTIONAL.contains(name))
+                .as("metrics that need no optional feature")
                 .isSubsetOf(METRICS.keySet());
         assertThat(String.join(" ", Dashboard.usualQueries()))
                 .as("all are on the dashboard")

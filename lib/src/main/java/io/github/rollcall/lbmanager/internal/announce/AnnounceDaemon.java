@@ -174,6 +174,11 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
         return close() ? departureCode : Math.max(departureCode, ExitCode.TEMPORARY);
     }
 
+    /** Returns true if the member should be announced and is not. A superseded, absent or stopping member should not be. */
+    public boolean isKeyMissing() {
+        return key.isMissing() && !shutdown.isRequested();
+    }
+
     /** Returns the line for {@code /readyz}, or null if the member is announced. */
     public @Nullable String notReadyBecause() {
         if (key.wasDeletedByOthers()) {

@@ -118,6 +118,11 @@ public final class AnnouncedKey {
         return state == State.ANNOUNCED && lease.isInSync();
     }
 
+    /** Returns true if the key should be in etcd, but etcd has not confirmed it. */
+    synchronized boolean isMissing() {
+        return state == State.ANNOUNCED && !lease.isInSync();
+    }
+
     synchronized boolean isWithdrawn() {
         return state != State.ANNOUNCED && lease.isInSync();
     }
