@@ -148,7 +148,9 @@ public final class EtcdConnection implements AutoCloseable {
 
     /** Asks and waits for the answer: {@code etcd.ask(c -> c.getKVClient().get(key))}. */
     <T> T ask(Function<Client, Future<T>> question) {
-        for (int attempt = 1; ; attempt++) {
+        int addressesTried = 1;
+        int repeats = 0;
+        while (true) {
             Optional<String> token = calls.login.token();
             try {
                 T answer = EtcdCalls.await(question.apply(client), timeout);
@@ -161,10 +163,11 @@ public final class EtcdConnection implements AutoCloseable {
                 return answer;
             } catch (ExecutionException | TimeoutException | RuntimeException | Error e) {
                 RollcallException failure = failure(e);
-                boolean isForAnother = EtcdErrors.isNotDone(e) && attempt < calls.endpoints.addresses();
-                boolean isAgain = isForAnother
-                        || attempt <= calls.endpoints.addresses() && calls.login.renewAfter(failure, token);
-                if (!isAgain) {
+                if (EtcdErrors.isNotDone(e) && addressesTried < calls.endpoints.addresses()) {
+                    addressesTried++;
+                } else if (calls.login.prepareRepeat(failure, token, repeats)) {
+                    repeats++;
+                } else {
                     throw failure;
                 }
             }

@@ -3,9 +3,11 @@ package io.github.rollcall.etcd;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Backoff;
 import java.net.PasswordAuthentication;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A token expires after five minutes without use, and some tokens are lost when etcd restarts. jetcd renews a token only for some
  * of its calls, and not for changes of members.
+ *
+ * <p>Every change of users or roles makes each JWT stale, including one that was just issued. It also fails a call with a certificate
+ * that is in progress. Such a call is repeated here for up to 5 seconds, so that no caller has to recognize this refusal.
  */
 @NullMarked
 final class EtcdLogin {
@@ -26,6 +31,9 @@ final class EtcdLogin {
      * deadline of an ordinary call, many clients that log in together would keep each other out indefinitely.
      */
     static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final int MOST_REPEATS = 8;
+    private static final Backoff BETWEEN_REPEATS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.5);
 
     private sealed interface State {
         /** Calls carry no token, so etcd identifies the caller by its certificate, if any. */
@@ -59,6 +67,34 @@ final class EtcdLogin {
     }
 
     /**
+     * Decides whether a failed call is repeated, and first waits and logs in as needed. etcd has not applied a call that it refused.
+     *
+     * @param sent the result of {@link #token()} before the call
+     * @param repeats how often this method has already returned true for the call
+     * @throws RollcallException if the login fails
+     */
+    boolean prepareRepeat(RollcallException failure, Optional<String> sent, int repeats) {
+        boolean isStale = EtcdRefusal.STALE_TOKEN.caused(failure);
+        if (repeats >= MOST_REPEATS || (isStale && repeats > 0 && !pause(repeats))) {
+            return false;
+        }
+        return renewAfter(failure, sent) || isStale;
+    }
+
+    /** Lets a series of changes to the roles end. Returns false if the thread is interrupted. */
+    private static boolean pause(int repeats) {
+        try {
+            Thread.sleep(BETWEEN_REPEATS
+                    .delay(repeats, ThreadLocalRandom.current().nextDouble())
+                    .toMillis());
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /**
      * Logs in if a new token can repair a failed call, unless another thread has obtained one since.
      *
      * @param sent the result of {@link #token()} before the call
@@ -66,8 +102,10 @@ final class EtcdLogin {
      * @throws RollcallException if the login fails
      */
     synchronized boolean renewAfter(RollcallException failure, Optional<String> sent) {
+        // If another thread has begun a login since, the call may have been sent without a token.
+        boolean hadToken = sent.isPresent() && sent.equals(token());
         Optional<EtcdRefusal> repairable =
-                EtcdRefusal.in(failure.problem()).filter(refusal -> refusal.isRepairedByLogin(sent.isPresent()));
+                EtcdRefusal.in(failure.problem()).filter(refusal -> refusal.isRepairedByLogin(hadToken));
         if (user == null || repairable.isEmpty()) {
             return false;
         }

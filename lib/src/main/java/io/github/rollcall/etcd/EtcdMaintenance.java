@@ -181,18 +181,21 @@ public final class EtcdMaintenance implements AutoCloseable {
      * @throws IOException if writing fails; the transfer is then cancelled
      */
     public void snapshot(OutputStream out) throws IOException {
-        Optional<String> token = endpoint.login.token();
-        SnapshotPipe first = newSnapshot();
-        try {
-            transfer(first, out);
-        } catch (RollcallException e) {
-            boolean isRefused =
-                    !first.hasReceived() && EtcdRefusal.in(e.problem()).isPresent();
-            // Without a leader, a login could only time out, and would delay the final backup from the database file.
-            if (!isRefused || report().leaderId() == 0 || !endpoint.login.renewAfter(e, token)) {
-                throw e;
+        for (int repeats = 0; ; repeats++) {
+            Optional<String> token = endpoint.login.token();
+            SnapshotPipe pipe = newSnapshot();
+            try {
+                transfer(pipe, out);
+                return;
+            } catch (RollcallException e) {
+                boolean isRefused =
+                        !pipe.hasReceived() && EtcdRefusal.in(e.problem()).isPresent();
+                // Without a leader, a login could only time out, and would delay the final backup from the
+                // database file.
+                if (!isRefused || report().leaderId() == 0 || !endpoint.login.prepareRepeat(e, token, repeats)) {
+                    throw e;
+                }
             }
-            transfer(newSnapshot(), out);
         }
     }
 
@@ -233,7 +236,7 @@ public final class EtcdMaintenance implements AutoCloseable {
     }
 
     private <Q, A> A call(EtcdCalls connection, MethodDescriptor<Q, A> method, Q request, Duration limit) {
-        for (int attempt = 1; ; attempt++) {
+        for (int repeats = 0; ; repeats++) {
             Optional<String> token = connection.login.token();
             long start = System.nanoTime();
             try {
@@ -241,7 +244,7 @@ public final class EtcdMaintenance implements AutoCloseable {
             } catch (ExecutionException | TimeoutException e) {
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                 RollcallException failure = failure(e, elapsed.compareTo(limit) < 0 ? elapsed : limit);
-                if (attempt > 1 || !connection.login.renewAfter(failure, token)) {
+                if (!connection.login.prepareRepeat(failure, token, repeats)) {
                     throw failure;
                 }
             }
