@@ -17,6 +17,7 @@ import io.github.rollcall.containers.internal.rules.PublicationRules;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.membership.internal.AwsMemberSource;
@@ -27,7 +28,6 @@ import io.github.rollcall.process.Monitored;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.Status;
 import io.github.rollcall.tool.DaemonThreads;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
@@ -261,7 +261,7 @@ public final class EtcdPresenceService implements Monitored {
         try {
             return Optional.of(retry(etcdOutage, () -> AnnouncementJournal.open(etcd, instanceId, scope)));
         } catch (RollcallException e) {
-            if (e.exit() != ExitCode.REFUSED) {
+            if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
             LOG.warn("the etcd user has no access to " + AnnouncementJournal.ROOT

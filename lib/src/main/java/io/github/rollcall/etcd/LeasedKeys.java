@@ -3,6 +3,7 @@ package io.github.rollcall.etcd;
 import static java.util.Collections.max;
 import static java.util.Collections.min;
 
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -366,7 +367,7 @@ public final class LeasedKeys {
             write(keys, all);
             denied = Set.of();
         } catch (RollcallException e) {
-            if (e.exit() != ExitCode.REFUSED || keys.stream().noneMatch(owner::isOptional)) {
+            if (!EtcdRefusal.PERMISSION_DENIED.caused(e) || keys.stream().noneMatch(owner::isOptional)) {
                 throw e;
             }
             denied = writeWhatIsAllowed(keys, all);
@@ -384,7 +385,7 @@ public final class LeasedKeys {
             try {
                 write(List.of(key), values);
             } catch (RollcallException e) {
-                if (e.exit() != ExitCode.REFUSED) {
+                if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                     throw e;
                 }
                 refused.add(key);

@@ -29,7 +29,7 @@ abstract class JobScene {
     static final Duration LONG = Duration.ofSeconds(90);
 
     final Moto moto = Moto.shared();
-    final EtcdServer etcd = EtcdServer.start();
+    final EtcdServer etcd;
     final String web = moto.classic();
     final List<String> nodes = Stream.generate(() -> moto.instance().instanceId())
             .limit(2)
@@ -42,7 +42,8 @@ abstract class JobScene {
     @TempDir
     Path folder;
 
-    JobScene() {
+    JobScene(String... etcdOptions) {
+        etcd = EtcdServer.start(etcdOptions);
         nodes.forEach(id -> moto.elb.registerInstancesWithLoadBalancer(
                 r -> r.loadBalancerName(web).instances(i -> i.instanceId(id))));
     }

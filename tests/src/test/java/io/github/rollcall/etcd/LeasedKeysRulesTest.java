@@ -341,6 +341,19 @@ class LeasedKeysRulesTest extends SimulatedEtcd {
     }
 
     @Test
+    void anotherRefusalDoesNotMarkAnOptionalKeyAsDenied() {
+        Map<String, String> all = Map.of("/a", "1", "/optional", "");
+        server.refuseKey("/optional", Status.INVALID_ARGUMENT.withDescription("etcdserver: user name is empty"));
+        desire(all);
+        assertThat(keys.denied()).isEmpty();
+
+        server.recover();
+        pass(60);
+
+        assertSettled(all);
+    }
+
+    @Test
     void aDeniedOptionalKeyIsWrittenAloneAfterAGrant() {
         Map<String, String> all = Map.of("/a", "1", "/optional", "");
         server.refuseKey("/optional", DENIED);

@@ -131,7 +131,7 @@ public final class EtcdChecks {
     }
 
     private static Finding failure(RollcallException e, String permission, String prefix) {
-        if (e.exit() == ExitCode.REFUSED) {
+        if (EtcdRefusal.PERMISSION_DENIED.caused(e)) {
             return Finding.failed(
                     e.exit(),
                     e.problem(),

@@ -10,6 +10,9 @@ import org.jspecify.annotations.NullMarked;
  * The ways in which etcd refuses a caller. They are recognized by their text, because the status code differs with the call, the version
  * and any proxy. The texts are those of {@code rpctypes/error.go} and {@code auth/store.go} in etcd 3.4, 3.5 and 3.6. Before 3.6, a
  * snapshot and a defragmentation return the texts that start with {@code auth:}.
+ *
+ * <p>All of them have exit code 77, but only {@link #PERMISSION_DENIED} shows what a role allows. Code that goes on without a key, or
+ * that advises a grant, must test for that refusal and not for the exit code.
  */
 @NullMarked
 public enum EtcdRefusal {

@@ -1,7 +1,6 @@
 package io.github.rollcall.clustercron.internal.jobs;
 
 import io.github.rollcall.clustercron.internal.run.RunResult;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -236,7 +235,7 @@ public final class CoordinatedRun {
         try {
             isPaused = retry.get(() -> store.isPaused(identity.job()));
         } catch (RollcallException e) {
-            if (e.exit() != ExitCode.REFUSED || claim.isEmpty() || !store.allowsSlotsOnly()) {
+            if (claim.isEmpty() || !store.allowsSlotsOnly(e)) {
                 throw e;
             }
             // An etcd role that was written for version 0.2.0 may allow only the slots of one job.

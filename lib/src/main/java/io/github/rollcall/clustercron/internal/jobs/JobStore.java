@@ -71,8 +71,8 @@ public interface JobStore {
     /** Returns the recorder for a run. */
     Recorder recorder(RunIdentity run, Instant start, Optional<Slot> slot, Recording recording);
 
-    /** Returns true if a job with slots runs without its pause and history when access to these is denied. */
-    boolean allowsSlotsOnly();
+    /** Returns true if a job with slots runs without its pause and history after {@link #isPaused} has failed in this way. */
+    boolean allowsSlotsOnly(RollcallException failure);
 
     boolean isPaused(String job);
 

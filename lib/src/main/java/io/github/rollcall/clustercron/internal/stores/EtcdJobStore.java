@@ -12,6 +12,7 @@ import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
@@ -70,8 +71,8 @@ public final class EtcdJobStore implements JobStore {
     }
 
     @Override
-    public boolean allowsSlotsOnly() {
-        return true;
+    public boolean allowsSlotsOnly(RollcallException failure) {
+        return EtcdRefusal.PERMISSION_DENIED.caused(failure);
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.github.rollcall.clustercron.internal.jobs.JobPlan;
 import io.github.rollcall.clustercron.internal.jobs.PauseCheck;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.internal.EtcdChecks;
-import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.RollcallException;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,7 +32,7 @@ public final class EtcdStoreChecks {
         try {
             list.report(PAUSE, PauseCheck.of(plan.job(), new EtcdJobStore(etcd).isPaused(plan.job())));
         } catch (RollcallException e) {
-            if (e.exit() != ExitCode.REFUSED) {
+            if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
             Finding denied = Finding.failed(

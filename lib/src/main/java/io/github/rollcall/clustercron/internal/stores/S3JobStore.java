@@ -82,7 +82,7 @@ public final class S3JobStore implements JobStore {
     }
 
     @Override
-    public boolean allowsSlotsOnly() {
+    public boolean allowsSlotsOnly(RollcallException failure) {
         return false;
     }
 

@@ -10,7 +10,7 @@ import io.github.rollcall.containers.internal.rules.Host;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.internal.EtcdChecks;
-import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -114,7 +114,7 @@ public final class PrefixChecks {
             var unused = etcd.get(prefix);
             return Finding.ok("etcd authorized a read");
         } catch (RollcallException e) {
-            if (e.exit() != ExitCode.REFUSED) {
+            if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
             return Finding.failed(

@@ -39,7 +39,7 @@ class RunRulesTest {
             "JobStore.holderOf", Optional::empty,
             "JobStore.hasRun", () -> false,
             "JobStore.isPaused", () -> false,
-            "JobStore.allowsSlotsOnly", () -> true,
+            "JobStore.allowsSlotsOnly", () -> false,
             "Lock.acquire", () -> true,
             "Lock.isHeld", () -> true,
             "Claim.take", Optional::empty,
@@ -258,6 +258,7 @@ class RunRulesTest {
 
     @Test
     void aRoleForSlotsOnlyRunsWithoutPauseAndHistory() {
+        responses.put("JobStore.allowsSlotsOnly", () -> true);
         fail("JobStore.isPaused", ExitCode.REFUSED, 999);
         assertThat(run(mayRetry -> new RunResult(0, mayRetry.getAsBoolean() ? 2 : 1, Duration.ZERO, "")))
                 .map(RunResult::attempts)
