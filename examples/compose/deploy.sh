@@ -4,7 +4,8 @@
 #   ./deploy.sh SERVICE
 #
 # The service needs a health check that fails while /dev/shm/draining exists, and must not name a host port.
-# If the script is interrupted, run it again.
+# If the script is interrupted, run it again. If you start the service with -f, --env-file or -p, give the script the same
+# values in COMPOSE_FILE, COMPOSE_ENV_FILES or COMPOSE_PROJECT_NAME.
 #
 #   JOIN_SECONDS   how long the load balancer needs to send traffic to a new target (default: 60)
 #   DRAIN_SECONDS  how long requests still arrive after a target is deregistered (default: 30)
@@ -118,7 +119,88 @@ refuse_if_compose_would_stop_anything() {
     esac
   stopped=$(echo "$preview" | sed -nE 's/.*Container ([^ ]+) +(Stopping|Recreate).*/\1/p' | sort -u | xargs)
   [ -z "$stopped" ] || fail "Compose would stop $stopped, probably to recreate a changed network; nothing was changed. \
-Add a new network instead of changing this one, or accept a gap and run docker compose up -d" 78
+Add a new network instead of changing this one, or see $refusals" 78
+}
+
+label() {
+  docker inspect --format "{{index .Config.Labels \"com.docker.compose.$1\"}}" "$2"
+}
+
+# Prints the files that a label lists, one per line and relative to a folder. Compose joins absolute paths with commas.
+# Compose 1 recorded relative paths.
+relative_files() {
+  FILES=$1 FOLDER=$2 awk 'BEGIN {
+    files = ENVIRON["FILES"]
+    if (files ~ /^\//) gsub(",/", "\n/", files); else gsub(",", "\n", files)
+    count = split(files, file, "\n")
+    for (i = 1; i <= count; i++) {
+      folder = ENVIRON["FOLDER"]
+      up = ""
+      if (file[i] !~ /^\//) { print file[i]; continue }
+      while (index(file[i], folder "/") != 1 && sub("/[^/]*$", "", folder)) up = up "../"
+      print up substr(file[i], length(folder) + 2)
+    }
+  }'
+}
+
+# A file in a folder that this user cannot open may still exist.
+is_deleted() {
+  case $(LC_ALL=C ls -Ld -- "$1" 2>&1) in *"No such file"*) ;; *) false ;; esac
+}
+
+# Succeeds if the user has chosen the new replicas' files with this variable.
+is_chosen() {
+  case $1 in
+    # Compose also reads this variable from the environment files.
+    COMPOSE_FILE)
+      [ -n "${COMPOSE_FILE:-}" ] || echo "${COMPOSE_ENV_FILES:-.env}" | tr , '\n' | while read -r source; do
+        cat -- "$source" 2>/dev/null || true
+      done | grep -Eq '^ *(export +)?COMPOSE_FILE *[=:]'
+      ;;
+    # An old version of Compose ignores this variable, and then records no file.
+    COMPOSE_ENV_FILES) [ -n "${COMPOSE_ENV_FILES:-}" ] && [ -n "$new_label" ] ;;
+  esac
+}
+
+# Rolls back if an old replica was configured from a file that the new replicas lack. The arguments are the label that
+# records one kind of file, Compose's variable for that kind, and the file that Compose reads without recording it.
+require_same_files() {
+  for container in $new; do sample=$container; done
+  new_folder=$(label project.working_dir "$sample")
+  new_label=$(label "project.$1" "$sample")
+  new_files=$(relative_files "${new_label:-${3:-}}" "$new_folder")
+  reported=
+  for container in $old; do
+    old_folder=$(label project.working_dir "$container")
+    old_label=$(label "project.$1" "$container")
+    old_files=$(relative_files "$old_label" "$old_folder")
+    # A file that all releases share keeps its absolute path instead.
+    shared_files=$(relative_files "$new_label" "$old_folder")
+    while IFS= read -r file; do
+      if [ -z "$file" ] || printf '%s\n' "$new_files" "$shared_files" "$reported" | grep -qxF -e "$file"; then continue; fi
+      problem="the old replicas were configured from $file, but the new replicas are not"
+      if is_deleted "$old_folder/$file" && is_deleted "$new_folder/$file"; then
+        say "warning: $problem; that file no longer exists"
+      elif is_chosen "$2"; then
+        say "warning: $problem; $2 does not name that file"
+      else
+        roll_back "$problem; name all files of $service in $2, as in $refusals" 78
+      fi
+      reported=$(printf '%s\n' "$reported" "$file")
+    done <<END
+$old_files
+END
+  done
+}
+
+# Runs a form of docker compose up that adds the new replicas to the old ones, and sets new to their IDs.
+# Without input, Compose keeps a volume that has changed. Recreating it would stop the old replicas.
+scale_up() {
+  is_up=yes
+  "$@" --no-deps --no-recreate --scale "$service=$(($(echo $old | wc -w) + replicas))" "$service" </dev/null || is_up=
+  after=$(docker compose ps --all --quiet "$service")
+  new=$(echo "$after" | grep -vxF "$before" || true)
+  [ -n "$is_up" ] || roll_back "the new replicas could not be started"
 }
 
 # This script starts no dependency. Compose prints its configuration with a fixed indentation.
@@ -131,7 +213,8 @@ warn_about_skipped_jobs() {
     /^        condition: service_completed_successfully$/ {
       if (section == "services:" && name == service ":" && setting == "depends_on:") print job
     }' | while read -r job; do
-    say "warning: $service depends on $job, which this script does not run; to run it: docker compose run --rm --no-deps $job"
+    say "warning: $service depends on $job, which this script does not run; \
+to run it, use the same COMPOSE_ variables with: docker compose run --rm --no-deps $job"
   done
 }
 
@@ -143,6 +226,7 @@ case $join$drain in
   *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
 esac
 
+refusals=docs/guides/compose.md#if-a-deployment-is-refused
 unfinished="the deployment is unfinished: docker compose ps shows which replicas are unhealthy; run deploy.sh $service again"
 sleeper=
 trap '[ -z "$sleeper" ] || kill "$sleeper" 2>/dev/null || true; say "$unfinished"' EXIT
@@ -151,9 +235,10 @@ trap 'exit 130' INT
 trap 'exit 143' TERM
 
 old=$(docker compose ps --quiet "$service")
-[ -n "$old" ] || fail "$service is not running; start it with docker compose up -d"
+[ -n "$old" ] || fail "$service is not running; if you started it with -p, set COMPOSE_PROJECT_NAME; \
+otherwise start it with docker compose up -d and your usual options"
 set -- $old
-project=$(docker inspect --format '{{index .Config.Labels "com.docker.compose.project"}}' "$1")
+project=$(label project "$1")
 record=${project}_${service}_deploying
 
 # Two deployments at once would each take the other's new replicas for old ones.
@@ -201,14 +286,14 @@ old=$first$last
 docker compose rm --force "$service"
 # This list also has the containers of docker compose run, which are left alone.
 before=$(docker compose ps --all --quiet "$service")
-is_started=yes
-# Without input, Compose keeps a volume that has changed. Recreating it would stop the old replicas.
-docker compose up --detach --no-deps --no-recreate --scale "$service=$(($(echo $old | wc -w) + replicas))" "$service" </dev/null ||
-  is_started=
-after=$(docker compose ps --all --quiet "$service")
-new=$(echo "$after" | grep -vxF "$before" || true)
 marked=
-[ -n "$is_started" ] || roll_back "the new replicas could not be started"
+# The new replicas start only after their files have been compared. Until then, an orphan may be a service of a missing file.
+scale_up env COMPOSE_REMOVE_ORPHANS=false COMPOSE_IGNORE_ORPHANS=true docker compose up --no-start
+if [ -n "$new" ]; then
+  require_same_files config_files COMPOSE_FILE
+  require_same_files environment_file COMPOSE_ENV_FILES .env
+fi
+scale_up docker compose up --detach
 
 # If an old and a new replica share /dev/shm, the marker would withdraw both.
 is_shared=

@@ -86,6 +86,13 @@ final class ComposeProject {
         return inProject(ToolRunner.command(EXAMPLE.resolve("deploy.sh").toString(), service));
     }
 
+    /** Returns a shell command that runs in a folder. Compose gets neither the example's files nor the project's name. */
+    ToolRunner shell(Path in, String command) {
+        return inProject(ToolRunner.command("sh", "-c", "cd \"$0\" && " + command, in.toString()))
+                .env("COMPOSE_FILE", null)
+                .env("COMPOSE_PROJECT_NAME", null);
+    }
+
     private ToolRunner inProject(ToolRunner command) {
         return command.env("PATH", DockerServer.path())
                 .env("DOCKER_HOST", docker.host())

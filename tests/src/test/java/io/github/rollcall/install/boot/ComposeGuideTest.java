@@ -56,7 +56,8 @@ class ComposeGuideTest extends GuideScene {
         guide.run(host, "deploy.sh");
         assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
         assertThat(statuses).containsOnly(200);
-        guide.assertFollowed();
+        // ComposeFilesTest runs the last block.
+        guide.assertFollowedBefore("COMPOSE_FILE=");
     }
 
     private void awaitMembers(Guest host, int count) {
