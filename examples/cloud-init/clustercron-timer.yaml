@@ -11,8 +11,8 @@ write_files:
       CLUSTERCRON_OPTIONS=--slot 1h --grace 2m
       CLUSTERCRON_FLEET=asg self
       CLUSTERCRON_COMMAND=/usr/local/bin/digest
-  # Without a user, the job has no HOME and starts in /.
-  - path: /etc/systemd/system/clustercron@digest.service.d/user.conf
+  # Without a user, the job has no HOME and starts in /. The name sorts before override.conf, so systemctl edit can set another user.
+  - path: /etc/systemd/system/clustercron@digest.service.d/10-user.conf
     content: |
       [Service]
       User=root

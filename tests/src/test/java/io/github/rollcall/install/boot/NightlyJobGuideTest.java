@@ -65,6 +65,13 @@ class NightlyJobGuideTest extends GuideScene {
         assertThat(guide.run(other, "systemctl start clustercron@report")).containsOnlyOnce(" ok");
         alerts.verify(postRequestedFor(urlPathEqualTo("/report/0")).withRequestBody(containing("report sent")));
         guide.assertFollowed();
+
+        // systemctl edit writes this file.
+        master.sh(
+                "printf '[Service]\\nUser=nobody\\n' > /etc/systemd/system/clustercron@report.service.d/override.conf;"
+                        + " systemctl daemon-reload");
+        assertThat(master.sh("systemctl show --value -p User clustercron@report"))
+                .isEqualTo("nobody\n");
     }
 
     /** Gives the launch template other user data, and then follows the example that the guide links to. */
