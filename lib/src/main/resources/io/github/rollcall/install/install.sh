@@ -213,7 +213,8 @@ if [ -n "$tools" ]; then
   flock 9
   for tool in $tools; do install_tool "$tool"; done
   exec 9>&-
-  [ ! -d /run/systemd/system ] || systemctl daemon-reload
+  [ ! -d /run/systemd/system ] || systemctl daemon-reload ||
+    fail 1 'the tools are installed, but systemd did not load their units; correct the problem above, and run the installer again'
 fi
 for package in $packages; do install_package "$package"; done
 # shellcheck disable=SC2086 # The list has several names.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.install.internal.PackageContact;
@@ -109,6 +110,23 @@ class DebianPackageTest {
         assertThat(given.completedFrom(folder)).isEqualTo(given);
         assertThatThrownBy(() -> new PackageContact("Ops\nDepends: x <a@b>", null))
                 .hasMessageContaining("--maintainer");
+    }
+
+    /** {@code UpgradeBootTest} makes the real systemd refuse. */
+    @ParameterizedTest
+    @CsvSource({"postinst, configure", "postrm, upgrade", "postrm, failed-upgrade", "postrm, remove"})
+    void aFailedReloadIsOnlyAWarning(String name, String action) throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "this is no Debian");
+        Programs.write(folder.resolve("systemctl"), "#!/bin/sh\necho \"refused: $*\" >&2\nexit 1\n");
+        String script = Files.readString(unpacked("elb-presence").resolve("DEBIAN/" + name))
+                .replace("/run/systemd/system", folder.toString());
+
+        Run run = ToolRunner.command("sh", "-c", script, name, action)
+                .env("PATH", folder + ":/usr/bin:/bin")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).contains("refused: daemon-reload", "warning: systemd did not reload");
     }
 
     @Test

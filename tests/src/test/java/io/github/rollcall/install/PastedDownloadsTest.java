@@ -123,6 +123,27 @@ class PastedDownloadsTest {
         assertThat(paste(block(FLEET, "./jbang publish")).out()).isEmpty();
     }
 
+    /** A package in /run can fill that file system, and systemd then refuses to reload. */
+    @ParameterizedTest
+    @ValueSource(strings = {"$dir/new.deb", "$dir/old.deb"})
+    void aPackageIsDownloadedToAPrivateFolderOnDiskAndDeleted(String file) throws IOException {
+        Path bin = folder.resolve("bin");
+        Programs.write(bin.resolve("dpkg"), "#!/bin/sh\necho amd64\n");
+        Programs.write(bin.resolve("apt-get"), "#!/bin/sh\nfor deb; do :; done\nls -ld \"${deb%/*}\"\ncat \"$deb\"\n");
+        Programs.write(bin.resolve("systemctl"), "#!/bin/sh\necho restarted\n");
+        Programs.write(bin.resolve("elb-presence"), "#!/bin/sh\n");
+        Path disk = Files.createDirectory(folder.resolve("disk"));
+        String commands = block("docs/guides/upgrade.md", file)
+                .replaceAll("(NEW|OLD)_VERSION", "1.0")
+                .replace("/var/tmp", disk.toString());
+        interrupted.add("elb-presence_1.0_amd64.deb");
+
+        assertThat(paste(commands).out()).as("after a failed download").isEmpty();
+        assertThat(disk).isEmptyDirectory();
+        assertThat(paste(commands).out()).contains("drwx------", disk.toString(), "installed");
+        assertThat(disk).isEmptyDirectory();
+    }
+
     @Test
     void mirroringAndUpgradingKeepTheReadersOwnUrls() throws IOException {
         String own = "      url=" + host + "/me/app.git\n";

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Test;
 /** Boots the last release's own recipe, bundle and package, and then follows the guide for an upgrade and a rollback. */
 class UpgradeBootTest extends GuideScene {
     private static final Release LAST = Release.newest();
+    /** Leaves 4 MiB free in a small /run. systemd needs 16 MiB for a reload. */
+    private static final String FILL_RUN = "mount -o remount,size=64m /run;"
+            + " fallocate -l $(($(df --output=avail -k /run | tail -1) - 4096))K /run/new.deb";
 
     @Test
     void theLastReleaseIsUpgradedAndRolledBack() throws Exception {
@@ -52,6 +55,8 @@ class UpgradeBootTest extends GuideScene {
         guide.run(workstation, "create-launch-template-version");
         fleet.terminate(List.of(instance.id()));
         assertRuns(fleet.instances().get(0).guest(), ToolRunner.version());
+        // CatalogUpgradeTest runs this block.
+        guide.block("install@CATALOG");
         guide.assertFollowed();
     }
 
@@ -63,8 +68,8 @@ class UpgradeBootTest extends GuideScene {
                 rm -r /opt/elb-presence-* /usr/local/bin/elb-presence /etc/needrestart/conf.d/rollcall-*
                 rm -r /etc/systemd/system/elb-presence@* /etc/systemd/system/server-with-presence.service
                 printf 'TARGET_GROUP=web\\nOPTIONS=--soft-drain\\n' > /etc/default/elb-presence-nginx
-                curl -fsSL -o /run/first.deb https://github.com/%s/releases/download/v%s/elb-presence_%s_%s.deb
-                dpkg -i /run/first.deb
+                curl -fsSL -o /root/first.deb https://github.com/%s/releases/download/v%s/elb-presence_%s_%s.deb
+                dpkg -i /root/first.deb
                 systemctl enable --now elb-presence@nginx
                 """
                         .formatted(GitHubStandIn.REPOSITORY, LAST, LAST, "$(dpkg --print-architecture)"));
@@ -75,18 +80,32 @@ class UpgradeBootTest extends GuideScene {
         Files.copy(deb, github.release(Maintainer.TAG).resolve(deb.getFileName()));
         String daemon = mainPid(guest);
 
-        guide.run(guest, "/run/new.deb");
+        // Following the guide of 0.9.0 has left no room in /run, so systemd refuses to reload.
+        guest.sh(FILL_RUN + "; ! systemctl daemon-reload");
+        assertThat(guide.run(guest, "$dir/new.deb")).contains("warning: systemd did not reload");
+        assertThat(guest.sh("dpkg --audit")).isEmpty();
+        guide.run(guest, "dpkg --configure");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
         guest.sh("systemctl restart " + WebScene.UNIT);
         assertThat(commandLine(guest)).contains("/usr/lib/rollcall/", "/rollcall-" + ToolRunner.version() + ".jar");
 
         prepareTheRollback(guest, "ExecStart=/usr/bin/");
-        assertThat(guide.run(guest, "/run/old.deb")).contains("\nelb-presence " + LAST);
+        assertThat(guide.run(guest, "$dir/old.deb")).contains("\nelb-presence " + LAST);
+        assertThat(guest.sh("find /run /tmp /var/tmp -name '*.deb'")).isEmpty();
         assertThat(commandLine(guest))
                 .contains("/rollcall-" + LAST + ".jar", "--drain-timeout 45s")
                 .doesNotContain("--soft-drain");
         assertThat(fleet.balancer().registered()).hasSize(1);
+
+        // A rollback runs the old package's script, which may fail if systemd refuses to reload.
+        guide.run(guest, "$dir/new.deb");
+        guest.sh(FILL_RUN);
+        Run rollback = guest.run("exec 2>&1\n" + guide.block("$dir/old.deb").commands());
+        assertThat(rollback.out()).contains("Failed to reload daemon");
+        guide.run(guest, "dpkg --configure");
+        assertThat(guest.sh("dpkg --audit; dpkg-query -W -f '${Version}' elb-presence"))
+                .isEqualTo(LAST.toString());
     }
 
     /** Follows the section on 0.7.0. Its steps must also work with the last release. */
