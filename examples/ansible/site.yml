@@ -1,6 +1,7 @@
 ---
 # elb-presence on the hosts of a group, from a published bundle:
 #   ansible-playbook -i inventory examples/ansible/site.yml -e rollcall_url=https://rollcall.example.com -e rollcall_version=VERSION
+# It reaches only running hosts. For new instances, see docs/install.md#changing-a-setting
 # This play does not restart nginx. Use restart.yml for that.
 # With 0.8.0 or later, consider adding OPTIONS=--soft-drain to the options. See docs/elb-presence.md#soft-drain.
 - name: The instances are in the load balancer web while nginx runs
