@@ -53,6 +53,7 @@ class ReleaseOrderTest {
     @CsvSource({
         "0.9.0 0.10.0, 0.10.0",
         "0.10.0 0.9.1, 0.10.0",
+        "0.9.0 0.10.0 0.9.0, 0.10.0",
         "0.7.0 0.8.0 0.7.0, 0.8.0",
         "0.8.0 0.7.1 0.7.1, 0.8.0",
         "0.7.0 0.8.0-rc.1, 0.7.0",
@@ -78,25 +79,25 @@ class ReleaseOrderTest {
 
     @Test
     void theCatalogOfAnUnfinishedReleaseDoesNotGoBack() throws IOException {
-        release("0.8.0", 0);
-        GitScene.sh(folder, "touch releases/v0.8.0/.draft; rm releases/latest");
+        release("0.10.0", 0);
+        GitScene.sh(folder, "touch releases/v0.10.0/.draft; rm releases/latest");
 
-        release("0.7.1", 0);
+        release("0.9.1", 0);
 
-        catalogOf("0.8.0");
-        assertThat(folder.resolve("releases/latest")).hasContent("v0.7.1");
+        catalogOf("0.10.0");
+        assertThat(folder.resolve("releases/latest")).hasContent("v0.9.1");
     }
 
     @Test
     void aHigherVersionThatIsPublishedMeanwhileStaysTheLatest() throws IOException {
         Programs.write(
                 folder.resolve("origin.git/hooks/post-receive"),
-                "#!/bin/sh\nmkdir ../releases/v0.8.0\necho v0.8.0 >../releases/latest\n");
+                "#!/bin/sh\nmkdir ../releases/v0.10.0\necho v0.10.0 >../releases/latest\n");
 
-        release("0.7.1", 0);
+        release("0.9.1", 0);
 
-        assertThat(folder.resolve("releases/latest")).hasContent("v0.8.0");
-        assertThat(folder.resolve("releases/v0.7.1/.draft")).doesNotExist();
+        assertThat(folder.resolve("releases/latest")).hasContent("v0.10.0");
+        assertThat(folder.resolve("releases/v0.9.1/.draft")).doesNotExist();
     }
 
     @Test
