@@ -242,12 +242,22 @@ public final class CommandRunner {
         }
     }
 
-    /** Waits until a stopped run has no process left, if the run holds a lock. The timeout still applies. */
+    /**
+     * Waits until a stopped run has no process left, if the run holds a lock, or if the exit of a container would kill the processes
+     * during their clean-up. The timeout still applies.
+     */
     private void awaitLeftovers(RunProcesses all, long begin) {
-        if (!settings.has(Feature.EXCLUSIVE) || all.endWithin(POLL)) {
+        boolean holdsLock = settings.has(Feature.EXCLUSIVE);
+        // If only the command was killed, its background processes got no signal, and they may never exit.
+        boolean isContainerStopping = shutdown.isRequested() && ContainerProcess.isMain();
+        if (!(holdsLock || isContainerStopping) || all.endWithin(POLL)) {
             return;
         }
-        log.warn("keeping the lock until the remaining processes of the run have exited");
+        if (holdsLock) {
+            log.warn("keeping the lock until the remaining processes of the run have exited");
+        } else {
+            log.info("keeping the container running until the remaining processes of the run have exited");
+        }
         while (!all.endWithin(POLL) && !Thread.currentThread().isInterrupted()) {
             if (hasTimedOut) {
                 all.signal("KILL");
