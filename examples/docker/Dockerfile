@@ -1,5 +1,5 @@
-# Builds an image from a bundle on an empty base. The image has the bundle, a shell for its launcher, setsid for the jobs
-# of clustercron, and the C libraries that they load. Only the base of the first stage is downloaded.
+# Builds an image from a bundle on an empty base. The image has the bundle, a shell for its launcher, the programs that the
+# tools call, and the C libraries that they load. Only the base of the first stage is downloaded.
 #   ./jbang install --bundle site/bundles etcd-presence
 #   docker build -t etcd-presence --build-arg BUNDLE=etcd-presence-VERSION-linux-amd64 -f examples/docker/Dockerfile site/bundles
 #   docker run etcd-presence --help
@@ -10,9 +10,13 @@ FROM ${BASE} AS parts
 ARG BUNDLE
 ADD ${BUNDLE}.tar.gz /image/opt/
 WORKDIR /image
-RUN set -e; mkdir -m 1777 tmp; mkdir bin etc run var; \
+# Backups are staged in /var/tmp. A new volume that is mounted there gets the folder's mode, so every user can write to it.
+# --verify-backup deletes its copy of the data with rm. The guard of clustercron's --no-overlap waits with sleep.
+RUN set -e; mkdir bin etc run var; mkdir -m 1777 tmp var/tmp; \
     cp -L /bin/sh /bin/readlink bin/; \
-    for program in /bin/base64 /usr/bin/base64; do [ ! -f $program ] || cp -L $program bin/; done; \
+    for name in base64 rm sleep; do \
+      for program in /bin/$name /usr/bin/$name; do [ ! -f $program ] || cp -L $program bin/; done; \
+    done; \
     [ ! -f /usr/bin/setsid ] || cp -L --parents /usr/bin/setsid .; \
     for part in bin/* usr/bin/* opt/*/lib/runtime/bin/java opt/*/lib/runtime/lib/*.so opt/*/lib/runtime/lib/server/*.so; do \
       LD_LIBRARY_PATH=$(echo opt/*/lib/runtime/lib/server) $(echo /lib*/ld-linux*.so.*) --list "$part" || true; \
