@@ -85,15 +85,16 @@ public final class DockerServer implements AutoCloseable {
      *
      * @throws IllegalStateException if an installed Docker has its bridge on this network
      */
-    public static DockerServer startOnThisNetwork() {
+    public static DockerServer startOnThisNetwork(String... more) {
         if (hasDockerBridge()) {
             throw new IllegalStateException(
                     "a second dockerd on this network would delete the bridge docker0: use a machine without Docker");
         }
-        return start(NO_BRIDGE);
+        return start(Stream.concat(Stream.of(NO_BRIDGE), Stream.of(more)).toArray(String[]::new));
     }
 
-    private static boolean hasDockerBridge() {
+    /** Returns true if an installed Docker has its bridge on this machine's network. */
+    public static boolean hasDockerBridge() {
         try (Stream<String> interfaces = Files.lines(Path.of("/proc/net/dev"))) {
             return interfaces.anyMatch(line -> line.strip().startsWith("docker0:"));
         } catch (IOException e) {
