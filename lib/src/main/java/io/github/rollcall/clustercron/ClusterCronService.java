@@ -24,6 +24,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.TextTable;
+import io.github.rollcall.tool.internal.ShellText;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ClusterCronService {
+    private static final int NOT_FOUND = 127;
+
     private final CronOptions options;
     private final CronJob job;
     private final String fleet;
@@ -221,9 +224,16 @@ public final class ClusterCronService {
         job.command().doubt().ifPresent(doubt -> log.warn(doubt + "; " + JobCommand.REMEDY));
         job.command().dependenceOnScript().ifPresent(risk -> log.warn(risk + "; " + JobCommand.EXPLICIT_SHELL));
         listener.starting();
-        RunResult result = command.run(mayRetry);
+        Optional<ShellText> text = job.shellText();
+        RunResult result = text.isEmpty() || shutdown.isRequested() ? command.run(mayRetry) : notFound(text.get());
         listener.finished(result);
         return result;
+    }
+
+    /** Fails as the runner does for a missing program, but without the rest of the word. */
+    private RunResult notFound(ShellText text) {
+        log.error(text.startFailure());
+        return new RunResult(NOT_FOUND, 0, Duration.ZERO, options.keepOutput ? text.startFailure() + "\n" : "");
     }
 
     /**

@@ -16,6 +16,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.ShellText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.NullMarked;
  * Builds what a run and its check need from valid options: the command, the name, the slot, the plan and the ping.
  *
  * <p>The default name of a job is the command's file name plus a digest. The digest covers the type and the name as they are
- * written, such as {@code asg self}, the slot length and the command line. It does not cover the region or the account.
+ * written, such as {@code asg self}, the slot length and the command line. It does not cover the region or the account. If the
+ * first word is {@link ShellText}, the name has only its beginning. Such a job cannot start, so no job that works has a new name.
  */
 @NullMarked
 final class CronJob {
@@ -40,15 +42,28 @@ final class CronJob {
 
     private final CronOptions options;
 
+    /** This is determined once, so that the slot and the history of a run have the same name. */
+    private final Optional<ShellText> textInName;
+
     /** Fails with {@link ExitCode#USAGE} if the options are invalid. */
     CronJob(CronOptions options) {
         new CronOptionRules(options).check();
         this.options = options;
+        this.textInName =
+                options.job == null && options.slot != null ? command().shellText() : Optional.empty();
     }
 
     /** Returns the command, as a line for the shell if the timer's variable has shell syntax. */
     JobCommand command() {
         return JobCommand.of(options.command(), options.variables());
+    }
+
+    /**
+     * Returns the text that prevents the start. If the name was shortened, the job must not start even if its program has appeared
+     * since, because other nodes use the slots and the pause of the full name.
+     */
+    Optional<ShellText> shellText() {
+        return textInName.isPresent() ? textInName : command().shellText();
     }
 
     CommandSettings commandSettings() {
@@ -88,7 +103,9 @@ final class CronJob {
         String whole =
                 options.kind + "\0" + options.name + "\0" + (options.slot == null ? null : options.slot.canonical())
                         + "\0" + String.join("\0", options.command());
-        String program = options.command().get(0);
+        String program = textInName.isPresent()
+                ? textInName.get().shown()
+                : options.command().get(0);
         return program.substring(program.lastIndexOf('/') + 1) + "-" + Digests.of(whole, 12);
     }
 

@@ -74,7 +74,7 @@ final class CronOptionRules {
                 options.words.isEmpty() ? List.of(options.name) : List.of(options.name, options.words.get(0))) {
             if (word.startsWith("-") && !word.equals("--") && !word.equals("-")) {
                 // The value of an option may be a secret.
-                String option = word.contains("=") ? word.substring(0, word.indexOf('=')) : word;
+                String option = word.split("[=\\s]", 2)[0];
                 throw usage(Printable.quote(option) + " looks like an option; put all options before '" + options.kind
                         + "'");
             }

@@ -12,6 +12,9 @@ import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.tool.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Command;
@@ -56,6 +60,57 @@ class CronJobTest {
 
     private static CronJob job(String line) {
         return new CronJob(ThrottledFleetTest.options(line.split(" ")));
+    }
+
+    private static CronJob unnamed(String program) {
+        return new CronJob(ThrottledFleetTest.options("--slot", "1d", "elb", "web", program));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "PGPASSWORD=secret | PGPASSWORD | false",
+                "PGPASSWORD=sec/ret | PGPASSWORD | false",
+                "/usr/bin/dump -p sec/ret | dump | false",
+                "dump\t-p\tsecret | dump | false",
+                "dump\u00a0secret | dump | false",
+                "FOLDER/my app/run -p secret | my | false",
+                "FOLDER/missing/dump | dump | true",
+                "FOLDER/my app/missing | missing | true",
+                "FOLDER/my app/a=b c | a=b c | true"
+            })
+    void theDefaultNameLeavesOutTextForAShell(String word, String name, boolean isPath, @TempDir Path folder)
+            throws IOException {
+        Files.createFile(Files.createDirectory(folder.resolve("my app")).resolve("a=b c"));
+
+        CronJob job = unnamed(word.replace("FOLDER", folder.toString()));
+
+        assertThat(job.name()).matches(name + "-\\p{XDigit}+");
+        assertThat(job.shellText().isEmpty()).isEqualTo(isPath);
+    }
+
+    @Test
+    void aJobDoesNotStartUnderAShortenedNameIfItsProgramAppears(@TempDir Path folder) throws IOException {
+        Path program = folder.resolve("my job");
+        CronJob early = unnamed(program.toString());
+
+        Files.createFile(program);
+
+        assertThat(early.name()).isEqualTo(unnamed(program.toString()).name().replace("my job-", "my-"));
+        assertThat(early.shellText()).isPresent();
+    }
+
+    @Test
+    void aLineThatAShellRunsKeepsItsName() {
+        WithVariables tool = new WithVariables();
+        InProcess.of(() -> tool)
+                .env("CLUSTERCRON_COMMAND", "A=b true")
+                .args("--slot", "1d", "elb", "web", "A=b", "true")
+                .run();
+
+        assertThat(tool.job.name()).startsWith("A=b-");
+        assertThat(tool.job.shellText()).isEmpty();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.SearchPath;
+import io.github.rollcall.tool.internal.ShellText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +135,10 @@ public final class JobCommandCheck {
     }
 
     private static Finding lookUp(String name, SearchPath path) {
+        Optional<ShellText> text = ShellText.of(name, path);
+        if (text.isPresent()) {
+            return failed(Printable.quote(text.get().shown()) + " does not exist", ShellText.REMEDY);
+        }
         List<Path> found = path.candidates(name);
         if (found.isEmpty()) {
             return failed(

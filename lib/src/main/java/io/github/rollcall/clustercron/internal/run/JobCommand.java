@@ -2,6 +2,7 @@ package io.github.rollcall.clustercron.internal.run;
 
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.internal.SearchPath;
+import io.github.rollcall.tool.internal.ShellText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,12 @@ public final class JobCommand {
     /** Returns the program to start and its arguments, or an empty list if there is nothing to run. */
     public List<String> words() {
         return shellSyntax().isPresent() ? line.orElseThrow().inShell() : given;
+    }
+
+    /** Returns the beginning of the first word, if that word is meant for a shell although no shell runs the command. */
+    public Optional<ShellText> shellText() {
+        List<String> words = words();
+        return words.isEmpty() ? Optional.empty() : ShellText.of(words.get(0), path);
     }
 
     /** Returns the text because of which a shell runs the command, or empty if no shell does. */
