@@ -24,7 +24,7 @@ class NoOverlapTest extends JobScene {
 
         Run skipped = next.run();
         assertThat(skipped.exit()).isEqualTo(1);
-        assertThat(skipped.err()).contains("an earlier run is still going", master);
+        assertThat(skipped.err()).contains("an earlier run is still going", " by=" + master + " pid=");
         assertThat(lines("ran")).isEmpty();
         assertThat(history("import")).hasSize(1);
 

@@ -90,7 +90,7 @@ class ClusterCronSlotTest extends ClusterCronScene {
         Run again = tool(first).run();
 
         assertThat(again.exit()).isEqualTo(1);
-        assertThat(again.err()).contains("slot is taken job=backup").contains("instance\\\":\\\"" + first);
+        assertThat(again.err()).contains("slot is taken job=backup").contains(" by=" + first + " started=2");
         assertThat(timesRun()).isOne();
         assertThat(kept())
                 .contains("\"instance\":\"" + first + "\"")

@@ -104,12 +104,7 @@ public final class SlotClaim {
     void logHolder() {
         holder.ifPresent(by -> log.info(
                 "not run: the slot is taken",
-                "job",
-                slot.job(),
-                "slot",
-                slot.span().begin(),
-                "by",
-                by));
+                Holder.details(by, "job", slot.job(), "slot", slot.span().begin())));
     }
 
     /**

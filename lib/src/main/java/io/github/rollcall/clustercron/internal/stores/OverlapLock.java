@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.internal.stores;
 
+import io.github.rollcall.clustercron.internal.jobs.Holder;
 import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
@@ -40,7 +41,7 @@ final class OverlapLock implements JobStore.Lock {
 
     private boolean tryAcquire() {
         if (key.tryAcquire() instanceof LeasedLock.HeldBy other) {
-            log.info("not run: an earlier run is still going", "job", job, "by", other.holder());
+            log.info("not run: an earlier run is still going", Holder.details(other.holder(), "job", job));
             return false;
         }
         return true;
@@ -53,7 +54,7 @@ final class OverlapLock implements JobStore.Lock {
         }
         outage.recovered();
         if (outcome instanceof LeasedLock.HeldBy other && !isLost) {
-            log.error("the lock expired and another run has started", "job", job, "by", other.holder());
+            log.error("the lock expired and another run has started", Holder.details(other.holder(), "job", job));
         }
         isLost = outcome instanceof LeasedLock.HeldBy;
     }

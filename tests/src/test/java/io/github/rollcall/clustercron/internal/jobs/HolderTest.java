@@ -1,0 +1,50 @@
+package io.github.rollcall.clustercron.internal.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the log names the run that holds a slot or a lock. */
+class HolderTest {
+    @Test
+    void theClaimOfEveryReleaseShowsItsInstanceAndStart() throws IOException {
+        List<Path> releases;
+        try (Stream<Path> folders = Files.list(ToolRunner.root().resolve("tests/src/test/resources/releases"))) {
+            releases = folders.filter(Files::isDirectory).toList();
+        }
+        assertThat(releases).isNotEmpty();
+        for (Path release : releases) {
+            List<String> claims = JsonParser.parseString(Files.readString(release.resolve("etcd-keys.json")))
+                    .getAsJsonObject()
+                    .entrySet()
+                    .stream()
+                    .filter(key -> key.getKey().matches("/clustercron/[^.].*"))
+                    .map(key -> key.getValue().getAsString())
+                    .toList();
+            assertThat(claims).as("%s", release).isNotEmpty().allSatisfy(claim -> assertThat(
+                            List.of(Holder.details(claim)).toString())
+                    .matches("\\[by, i-\\w+, started, 20[-\\d]+T[:.\\d]+Z]"));
+        }
+    }
+
+    @Test
+    void aLockShowsItsInstanceAndProcess() {
+        assertThat(Holder.details(new RunIdentity("report", "1f", "i-1", 42).toJson(), "job", "report"))
+                .containsExactly("job", "report", "by", "i-1", "pid", "42");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "taken by hand", "{}", "[1]", "{\"instance\":", "{\"instance\":{}}"})
+    void anyOtherValueIsShownAsItIs(String stored) {
+        assertThat(Holder.details(stored)).containsExactly("by", stored);
+    }
+}
