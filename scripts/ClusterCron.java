@@ -51,6 +51,7 @@ import software.amazon.awssdk.services.s3.S3Client;
             "%nStart it from the same crontab on every node. The master, which is the first healthy node in alphabetical"
                     + " order, runs COMMAND and exits with its code. All other nodes exit with 1.",
             "Warning: put |, > and ; inside sh -c '...'. Otherwise the rest of the line runs on every node, and gets no output.",
+            "Put --check and --explain before the type. After COMMAND they can be its arguments, and the job runs.",
             "The second form inspects and controls jobs. See 'clustercron jobs --help'.%n"
         },
         defaultValueProvider = CronOptions.Defaults.class,
@@ -208,7 +209,10 @@ class ClusterCron extends Tool {
         }
     }
 
-    @Command(name = "pause", header = "Stops all nodes from starting a job. A run that is going continues.")
+    @Command(
+            name = "pause",
+            header = "Stops all nodes from starting a job. A run that is going continues.",
+            description = "%nUse the job's --store or etcd variables. With another store, the job keeps running.%n")
     static class Pause extends OfJob {
         @Override
         int run(JobCommands commands) {

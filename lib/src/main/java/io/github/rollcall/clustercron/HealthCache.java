@@ -132,7 +132,10 @@ public final class HealthCache {
 
     /** The answers that still count; none where the file is damaged, as by a run that was killed while it wrote. */
     private Map<String, Answer> read(FileChannel channel, long now) throws IOException {
-        check(channel.size() <= LARGEST_FILE, file, "is larger than the limit of 4 MiB; delete it");
+        check(
+                channel.size() <= LARGEST_FILE,
+                file,
+                "is larger than the limit of 4 MiB; delete it if it is clustercron's cache");
         InputStream in = Channels.newInputStream(channel.position(0));
         String text = new String(in.readNBytes(LARGEST_FILE), StandardCharsets.UTF_8);
         if (text.isEmpty()) {

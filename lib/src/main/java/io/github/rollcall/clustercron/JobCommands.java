@@ -141,7 +141,9 @@ public final class JobCommands {
         String note = StoredJson.write(new Pause(StoredJson.now(), System.getProperty("user.name")));
         run(() -> store.pause(name, note));
         if (!get(() -> store.hasRuns(name))) {
-            log.warn("no run of " + Printable.quote(name) + " is recorded; check the name with 'clustercron jobs'");
+            log.warn(
+                    "no run of " + Printable.quote(name) + " is recorded in " + store.name()
+                            + "; a job with another name or another store keeps running; see docs/clustercron.md#naming-the-store");
         }
         out.println("paused " + Printable.escape(name));
         return ExitCode.OK;
@@ -179,7 +181,7 @@ public final class JobCommands {
         return new RollcallException(
                 ExitCode.CONFIG,
                 "there is no job " + Printable.quote(name) + " in " + store.name()
-                        + "; 'clustercron jobs' lists the jobs");
+                        + "; 'clustercron jobs' lists the jobs; if the job uses another store, name it with --store");
     }
 
     private <T> T get(Supplier<T> request) {

@@ -55,8 +55,8 @@ public final class JobCommandCheck {
         return isInUnit && variables.getOrDefault("HOME", "").isEmpty()
                 ? Optional.of(Finding.warning(
                         "the job has no HOME, unlike under cron, so $HOME/backups means /backups",
-                        "set User= and WorkingDirectory=~ in a drop-in; first check the job's paths, because User= can"
-                                + " change where an existing job writes"))
+                        "a drop-in with User= can change where an existing job writes, so follow"
+                                + " docs/clustercron.md#with-a-systemd-timer"))
                 : Optional.empty();
     }
 

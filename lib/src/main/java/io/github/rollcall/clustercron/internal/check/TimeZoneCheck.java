@@ -53,8 +53,9 @@ public final class TimeZoneCheck {
                 return Finding.warning(
                         "on " + LocalDate.ofInstant(times.get(i), own) + " the slots follow " + name + " at "
                                 + format(own) + ", but the host is at " + format(host.get(i)),
-                        "if the schedule is in local time, set --time-zone to the host's zone; if it is that zone already,"
-                                + " update Java and tzdata");
+                        "if --time-zone is the host's zone, update Java and tzdata; otherwise a schedule in local time needs"
+                                + " that zone, but the change can repeat or skip a run, so follow"
+                                + " docs/clustercron.md#changing-the-slots");
             }
         }
         return Finding.ok("the slots follow " + name + ", and match the host's clock for the next 12 months");

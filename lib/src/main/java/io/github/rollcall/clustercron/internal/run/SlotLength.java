@@ -11,7 +11,8 @@ public sealed interface SlotLength {
     /** What is wrong with a length for which {@link #isAboutAMonth} is true. */
     String MONTH_PROBLEM = "a --slot of 29 to 31 days does not follow the calendar, so a monthly job can skip a month";
 
-    String MONTH_REMEDY = "use --slot 1mo, and pause the job until the next month if it has run in this one";
+    String MONTH_REMEDY =
+            "to use --slot 1mo without a repeated or skipped run, follow docs/clustercron.md#changing-the-slots";
 
     /** Returns the length of the shortest slot. */
     Duration shortest();

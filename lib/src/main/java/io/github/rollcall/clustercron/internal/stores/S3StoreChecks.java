@@ -130,7 +130,8 @@ public final class S3StoreChecks {
             return Finding.failed(
                     ExitCode.CONFIG,
                     location + " does not honor If-None-Match and If-Match, so jobs could run twice",
-                    "use Amazon S3, a store with conditional writes, or etcd");
+                    "use Amazon S3, a store with conditional writes, or etcd; for existing jobs, follow"
+                            + " docs/clustercron.md#changing-the-store");
         } finally {
             deleteProbe();
         }

@@ -39,7 +39,8 @@ public record S3StoreSettings(StoreLayout layout, Encryption encryption, PrefixG
         return new RollcallException(
                 ExitCode.USAGE,
                 "--no-overlap cannot be used with " + layout + ", because S3 has no leases that release the lock of a"
-                        + " dead node; use --store etcd");
+                        + " dead node; use --store etcd for a new job; an existing job can run twice in another store, so follow"
+                        + " docs/clustercron.md#changing-the-store");
     }
 
     S3Bucket bucket(AwsClients aws) {
