@@ -48,6 +48,8 @@ class ManualRunRunbookTest extends RunbookScene {
 
         runbook.assertFollowed("etcdctl ");
         onlyAJobWithoutAUserLacksAHome();
+        aPauseWithTheUnitsSettingsStopsTheJob();
+        theUnitKillsBackgroundProcesses();
     }
 
     @Test
@@ -107,6 +109,30 @@ class ManualRunRunbookTest extends RunbookScene {
         assertThat(bare.row("HOME").result()).isEqualTo("warning");
         guest.sh("systemctl start clustercron@bare");
         assertThat(guest.sh("tail -n 1 /run/runs")).isEqualTo(" /\n");
+    }
+
+    private void aPauseWithTheUnitsSettingsStopsTheJob() {
+        String withSettings =
+                "systemd-run --quiet --pipe --collect -p EnvironmentFile=/etc/default/clustercron-report ";
+        guest.sh("cp /etc/default/clustercron-report /etc/default/clustercron-held");
+        String runs = guest.sh("cat /run/runs");
+
+        assertThat(guest.sh(withSettings + "clustercron pause held")).isEqualTo("paused held\n");
+        guest.sh("systemctl start clustercron@held");
+        assertThat(guest.sh("cat /run/runs")).isEqualTo(runs);
+
+        guest.sh(withSettings + "clustercron resume held; systemctl start clustercron@held");
+        assertThat(guest.sh("cat /run/runs")).hasLineCount((int) runs.lines().count() + 1);
+    }
+
+    private void theUnitKillsBackgroundProcesses() {
+        guest.sh("echo 'sleep 3600 & echo $! > /run/background' >> /usr/local/bin/report"
+                + "; cp /etc/default/clustercron-report /etc/default/clustercron-forking"
+                + "; systemctl start clustercron@forking");
+        String process = "/proc/" + guest.sh("cat /run/background").strip();
+        guest.eventually(
+                "the background process is killed",
+                () -> guest.run("test -e " + process).exit() != 0);
     }
 
     /** Makes the timer due once, and waits until its service has exited. */
