@@ -1,6 +1,7 @@
 package io.github.rollcall.tool;
 
 import io.github.rollcall.tool.internal.LaunchMechanism;
+import io.github.rollcall.tool.internal.ThreadLimit;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -236,7 +237,7 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
     }
 
     /**
-     * Logs an unexpected error: a defect, a lack of memory, or an optional dependency that the script does not declare.
+     * Logs an unexpected error: a defect, a lack of memory or threads, or an optional dependency that the script does not declare.
      *
      * @return the exit code
      */
@@ -244,6 +245,10 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         Throwable root = e;
         while (root.getCause() != null) {
             root = root.getCause();
+        }
+        if (ThreadLimit.isCauseOf(root)) {
+            log.error(ThreadLimit.MESSAGE);
+            return ExitCode.SOFTWARE;
         }
         if (root instanceof OutOfMemoryError) {
             try {

@@ -105,6 +105,16 @@ class ToolTest {
     }
 
     @Test
+    void aRefusedThreadIs70AndNamesTheLimit() {
+        String log = InProcess.logOf(() -> assertThat(Tool.internalError(
+                        Log.of("tool"),
+                        new IllegalStateException(new OutOfMemoryError("unable to create native thread"))))
+                .isEqualTo(ExitCode.SOFTWARE));
+
+        assertThat(log).hasLineCount(1).contains("limit on threads", "TasksMax").doesNotContain("-Xmx");
+    }
+
+    @Test
     void variablesAreThoseOfTheRun() {
         assertThat(broken.env("X", "one ").run().out()).isEqualTo("one one \n");
         assertThat(broken.env("X", "two ").run().out()).isEqualTo("two two \n");
