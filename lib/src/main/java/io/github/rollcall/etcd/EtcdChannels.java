@@ -1,6 +1,7 @@
 package io.github.rollcall.etcd;
 
 import io.github.rollcall.etcd.EtcdEndpoints.Turn;
+import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.internal.KeyExchange;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -62,7 +63,8 @@ final class EtcdChannels implements AutoCloseable {
     EtcdChannels(EtcdEndpoints endpoints, Settings settings) {
         this.endpoints = endpoints;
         this.settings = settings;
-        this.eventLoop = new MultiThreadIoEventLoopGroup(1, settings.threads(), NioIoHandler.newFactory());
+        // The event loop never returns its thread, so it must not get the reserve of the callbacks.
+        this.eventLoop = new MultiThreadIoEventLoopGroup(1, new DaemonThreads("etcd"), NioIoHandler.newFactory());
     }
 
     /** Returns the connection to an endpoint, and creates it if there is no usable one. */

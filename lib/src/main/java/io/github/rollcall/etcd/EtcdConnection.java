@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -45,7 +44,7 @@ public final class EtcdConnection implements AutoCloseable {
 
     private final OutageLog unwritable = new OutageLog(Log.of("etcd"));
     private volatile boolean closed;
-    private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("etcd"));
+    private final ExecutorService threads;
     /** Keys that have work to do, all in one lane. An Error is its thread's, and ends the process. */
     final ReconcileQueue<LeasedKeys> leases;
     /** The clock by which the leases of this connection age. The deadlines of requests use real time. */
@@ -74,6 +73,8 @@ public final class EtcdConnection implements AutoCloseable {
             // What is wrong with the files is told at once.
             tls.grpcContext();
         }
+        // This starts a thread, so it follows the check that can fail.
+        this.threads = new CallbackThreads(new DaemonThreads("etcd"));
         this.calls = new EtcdCalls(
                 urls, new EtcdChannels.Settings(tls, threads, timeout, channel -> {}), login, requireLeader);
         this.client = Client.builder()

@@ -6,7 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.github.rollcall.etcd.internal.LeasedLock;
 import io.github.rollcall.etcd.internal.LeasedLock.Acquired;
 import io.github.rollcall.etcd.internal.LeasedLock.HeldBy;
+import io.github.rollcall.tool.DaemonThreads;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class LeasedLockTest extends EtcdScene {
@@ -38,6 +42,36 @@ class LeasedLockTest extends EtcdScene {
 
         second.release();
         assertThat(etcd.get(KEY)).isEmpty();
+    }
+
+    @Test
+    void callbacksUseTheReserveOnlyIfAThreadIsRefused() {
+        AtomicBoolean isRefused = new AtomicBoolean();
+        CallbackThreads threads = new CallbackThreads(task -> {
+            if (isRefused.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return new DaemonThreads("new").newThread(task);
+        });
+        CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+        CountDownLatch running = new CountDownLatch(100);
+        try {
+            for (int i = 0; i < 100; i++) {
+                threads.execute(() -> {
+                    running.countDown();
+                    unblocked.join();
+                });
+            }
+            await().atMost(Duration.ofSeconds(60)).until(() -> running.getCount() == 0);
+
+            isRefused.set(true);
+            assertThat(threads.submit(() -> Thread.currentThread().getName()))
+                    .succeedsWithin(Duration.ofSeconds(60))
+                    .isEqualTo("etcd-reserve");
+        } finally {
+            unblocked.complete(true);
+            threads.shutdownNow();
+        }
     }
 
     @Test

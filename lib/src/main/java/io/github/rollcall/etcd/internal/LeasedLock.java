@@ -5,6 +5,7 @@ import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
 import io.github.rollcall.etcd.Lease;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.ThreadLimit;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -160,6 +161,8 @@ public final class LeasedLock {
             outcome = tryAcquire();
         } catch (RollcallException e) {
             outcome = new Unknown(e);
+        } catch (OutOfMemoryError e) {
+            outcome = new Unknown(ThreadLimit.failure(e));
         }
         listener.accept(outcome);
     }
