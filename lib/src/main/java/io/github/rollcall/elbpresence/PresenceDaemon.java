@@ -14,6 +14,7 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.Tool;
+import io.github.rollcall.tool.internal.SpareThreads;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
@@ -71,6 +72,9 @@ final class PresenceDaemon implements Participant {
     /** Runs until a stop is requested and the instance has left, and returns the exit code. */
     int run(List<String> commandLine) {
         if (!commandLine.isEmpty() && !shutdown.isRequested()) {
+            // The command can use up the limit on threads. A departure needs one for each target, and one for its
+            // warning.
+            SpareThreads.OF_PROCESS.keep(targets.size() + 1);
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
             AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
         }

@@ -5,6 +5,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,13 +19,15 @@ final class SupervisedCommand {
     private static final Duration TIME_TO_EXIT = Duration.ofSeconds(5);
 
     private final ChildProcess child;
+    private final CompletableFuture<Integer> ended;
     private final Shutdown shutdown;
 
     /** Starts the command and forwards to it the signals that are no reason to leave. */
     SupervisedCommand(List<String> command, Shutdown shutdown, Runnable exited) {
         this.shutdown = shutdown;
         this.child = ChildProcess.start(command);
-        var unused = child.ended().thenAccept(code -> {
+        this.ended = child.ended();
+        var unused = ended.thenAccept(code -> {
             shutdown.request("command ended with " + code);
             exited.run();
         });
@@ -38,7 +41,7 @@ final class SupervisedCommand {
 
     /** Returns true if the command has failed without a signal to this process. */
     boolean hasCrashed() {
-        return !isRunning() && child.ended().join() != 0 && shutdown.signal().isEmpty();
+        return !isRunning() && ended.join() != 0 && shutdown.signal().isEmpty();
     }
 
     /**
@@ -54,7 +57,7 @@ final class SupervisedCommand {
             child.endsWithin(TIME_TO_EXIT);
             child.signal("TERM");
         }
-        int code = child.ended().join();
+        int code = ended.join();
         boolean isClean = code == ExitCode.OK || code == Shutdown.codeOf(signal);
         return isClean && departureCode != ExitCode.OK ? departureCode : code;
     }

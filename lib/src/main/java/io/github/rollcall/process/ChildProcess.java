@@ -1,10 +1,12 @@
 package io.github.rollcall.process;
 
 import io.github.rollcall.tool.CallerEnvironment;
+import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.SearchPath;
 import io.github.rollcall.tool.internal.StateFolders;
+import io.github.rollcall.tool.internal.ThreadLimit;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -81,7 +83,23 @@ public record ChildProcess(Process process, boolean ownGroup) {
 
     /** Completes with the exit code when the command has ended. */
     public CompletableFuture<Integer> ended() {
-        return process.onExit().thenApply(Process::exitValue);
+        CompletableFuture<Integer> code = new CompletableFuture<>();
+        try {
+            // Process.onExit needs a new thread at the exit, when the command's children may hold all threads.
+            new DaemonThreads("command").newThread(() -> awaitExit(code)).start();
+            return code;
+        } catch (OutOfMemoryError e) {
+            Log.of("command").debug(ThreadLimit.failure(e).getMessage());
+            return process.onExit().thenApply(Process::exitValue);
+        }
+    }
+
+    private void awaitExit(CompletableFuture<Integer> code) {
+        try {
+            code.complete(process.waitFor());
+        } catch (InterruptedException e) {
+            code.completeExceptionally(e);
+        }
     }
 
     /** Whether the command has ended within this time. */

@@ -112,6 +112,9 @@ public final class HttpCall {
             int status = exchange(http);
             byte[] content = status / 100 == 2 ? read(http, http.getInputStream()) : readIfPossible(http, status);
             return new HttpReply(status, http.getHeaderFields(), content);
+        } catch (OutOfMemoryError e) {
+            // The JDK starts a thread for a connection that the server keeps open.
+            throw new IOException(ThreadLimit.failure(e).getMessage());
         } finally {
             http.disconnect();
         }

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,7 +32,7 @@ final class SystemTimeline implements Timeline {
 
     @Override
     public void start(String name, Runnable task) {
-        new DaemonThreads(name).newThread(task).start();
+        SpareThreads.OF_PROCESS.start(new DaemonThreads(name), task);
     }
 
     @Override
@@ -40,10 +42,30 @@ final class SystemTimeline implements Timeline {
         }
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         CompletableFuture<?>[] all = Arrays.copyOf(events, events.length + 1);
-        all[events.length] = limit.compareTo(FOREVER) < 0
-                ? timer.completeOnTimeout(true, limit.toMillis() + 1, TimeUnit.MILLISECONDS)
-                : timer;
-        CompletableFuture.anyOf(all).join();
-        timer.complete(false);
+        all[events.length] = timer;
+        CompletableFuture<Object> first = CompletableFuture.anyOf(all);
+        awaitUninterruptibly(first, limit.compareTo(FOREVER) < 0 ? limit.plusMillis(1) : FOREVER);
+        // This also detaches the wait from the events that are not done.
+        timer.complete(true);
+        first.join();
+    }
+
+    /** Waits on this thread, because {@link CompletableFuture#completeOnTimeout} may need a new thread for its timer. */
+    private void awaitUninterruptibly(CompletableFuture<?> event, Duration limit) {
+        long start = nanoTime();
+        boolean wasInterrupted = false;
+        while (true) {
+            try {
+                event.get(limit.minus(since(start)).toNanos(), TimeUnit.NANOSECONDS);
+                break;
+            } catch (TimeoutException | ExecutionException e) {
+                break;
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
