@@ -127,7 +127,8 @@ class ElbPresence extends Tool {
     @Parameters(
             paramLabel = "-- " + COMMAND,
             arity = "0..*",
-            description = "Run COMMAND, stay registered while it runs, and exit with its exit code.")
+            description = "Run COMMAND, stay registered while it runs, and exit with its exit code. Put --check"
+                    + " and --dry-run before the command, or they become its arguments and it runs.")
     private List<String> command = new ArrayList<>();
 
     public static void main(String... args) {
