@@ -101,7 +101,9 @@ final class AddressLookup {
                 throw new RollcallException(ExitCode.CONFIG, problem);
             }
             Log.of("elb-presence")
-                    .warn(problem + ", so target groups of type ip were not searched; add --private-ip to search them");
+                    .warn(
+                            problem
+                                    + ", so target groups of type ip were not searched; add --private-ip to search them, unless another host has the address now");
         }
         return addresses.orElse(Map.of());
     }

@@ -87,7 +87,7 @@ public final class HookChecks {
                     ExitCode.CONFIG,
                     "the group " + group.name() + " has no such hook"
                             + (names.isEmpty() ? "" : "; it has " + String.join(", ", names)),
-                    "create the hook, or correct " + option);
+                    "correct " + option + ", or create the hook as described in docs/lifecycle.md#lifecycle-hooks");
         }
         return transition.equals(hook.get().lifecycleTransition())
                 ? Finding.ok("exists, with a heartbeat timeout of " + hook.get().heartbeatTimeout() + "s")
