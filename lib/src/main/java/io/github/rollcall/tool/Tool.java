@@ -195,7 +195,8 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         Tool tool = commands.get(commands.size() - 1).getCommand();
         tool.logging.apply();
         try {
-            return replacement(tool.spec).orElseGet(() -> new CommandLine.RunLast().execute(parsed));
+            int code = replacement(tool.spec).orElseGet(() -> new CommandLine.RunLast().execute(parsed));
+            return System.out.checkError() ? ResultOutput.exitCodeAfterLoss(parsed, code, Log.of(tool.name())) : code;
         } catch (RollcallException e) {
             return failed(e, tool.spec.commandLine());
         } catch (Error e) {
