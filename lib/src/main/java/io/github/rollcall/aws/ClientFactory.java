@@ -71,11 +71,13 @@ final class ClientFactory {
     /** Returns the endpoint that an SDK client for EC2 would use. */
     URI ec2Endpoint(String region) {
         return endpoint("Ec2", region).orElseGet(() -> {
-            boolean hasFipsName = configuration.usesFips() && !region.startsWith("us-gov-");
-            String host = StandardEndpoints.host(hasFipsName ? "ec2-fips" : "ec2", region);
             boolean isDualStack = configuration.usesDualStack() || configuration.needsDualStack("Ec2", region);
-            return URI.create(
-                    "https://" + (isDualStack ? host.replaceFirst("amazonaws\\.com$", "api.aws") : host) + "/");
+            // GovCloud's standard endpoint has FIPS, but its dual-stack endpoint has a separate name for FIPS.
+            boolean hasFipsName = configuration.usesFips() && (isDualStack || !region.startsWith("us-gov-"));
+            String name = hasFipsName ? "ec2-fips" : "ec2";
+            String host =
+                    isDualStack ? StandardEndpoints.dualStackHost(name, region) : StandardEndpoints.host(name, region);
+            return URI.create("https://" + host + "/");
         });
     }
 

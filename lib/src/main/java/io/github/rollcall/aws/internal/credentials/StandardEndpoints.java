@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.regions.EndpointTag;
+import software.amazon.awssdk.regions.PartitionEndpointKey;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
 
@@ -24,6 +26,14 @@ public final class StandardEndpoints {
         String name = service.toLowerCase(Locale.ROOT).replace("v2", "");
         String domain = PartitionMetadata.of(Region.of(region)).dnsSuffix();
         return name.equals("route53") ? name + "." + domain : name + "." + region + "." + domain;
+    }
+
+    /** Returns the dual-stack host name of a regional service. Each partition has its own domain for these names. */
+    public static String dualStackHost(String name, String region) {
+        PartitionEndpointKey variant =
+                PartitionEndpointKey.builder().tags(EndpointTag.DUALSTACK).build();
+        return name + "." + region + "."
+                + PartitionMetadata.of(Region.of(region)).dnsSuffix(variant);
     }
 
     /** Returns true if both regions are in one partition of AWS, so that they accept the same credentials. */
