@@ -252,12 +252,15 @@ public final class AwsErrors {
         String root = rootMessage(e);
         String endpoint = Stream.of(e.getSuppressed())
                 .filter(SentTo.class::isInstance)
-                .map(sent -> " at " + sent.getMessage())
+                .map(Throwable::getMessage)
                 .findFirst()
                 .orElse("");
-        return new RollcallException(
+        return RollcallException.withRemedy(
                 ExitCode.UNAVAILABLE,
-                root.startsWith(FOREIGN) ? root : "AWS cannot be reached" + endpoint + ": " + root,
+                root.startsWith(FOREIGN)
+                        ? root
+                        : "AWS cannot be reached" + (endpoint.isEmpty() ? "" : " at " + endpoint) + ": " + root,
+                Ipv6Advice.after(cause, endpoint),
                 e);
     }
 

@@ -28,6 +28,10 @@ class Ipv6OnlyHostTest {
     private static final String SET_UP = "ip link set lo up && ip -6 address add 2001:db8::1/128 dev lo nodad"
             + " && mount --bind \"$0\" /etc/hosts && exec \"$@\"";
 
+    /** Adds a default route for IPv4 that drops every packet, as in a dual-stack subnet without a NAT gateway. */
+    private static final String DEAD_IPV4 =
+            "ip route add default dev lo && ip address add 10.0.1.7/32 dev lo && exec \"$@\"";
+
     /** The names of AWS are only resolved. The one request goes to {@code aws.test}, which the tool serves itself. */
     private static final String HOSTS =
             """
@@ -99,13 +103,21 @@ class Ipv6OnlyHostTest {
     }
 
     private ToolRunner.Run host(String property) throws IOException {
+        return host("exec \"$@\"", property, "60s");
+    }
+
+    private ToolRunner.Run host(String setUp, String property, String timeout) throws IOException {
         return inNamespace(
+                        "sh",
+                        "-c",
+                        setUp,
+                        "sh",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         property)
                 .args("-cp", System.getProperty("java.class.path"), Host.class.getName())
-                .args("--endpoint-url", "http://aws.test:8000", "--aws-retries", "0", "--aws-timeout", "60s")
+                .args("--endpoint-url", "http://aws.test:8000", "--aws-retries", "0", "--aws-timeout", timeout)
                 .run();
     }
 
@@ -126,5 +138,22 @@ class Ipv6OnlyHostTest {
         assertThat(host("-Djava.net.preferIPv6Addresses=false").exit())
                 .as("with Java's default, which a user may select")
                 .isEqualTo(ExitCode.UNAVAILABLE);
+    }
+
+    @Test
+    void inADualStackSubnetTheErrorNamesAnOptionThatWorks() throws IOException {
+        assumeTrue(inNamespace("true").run().exit() == 0, "needs user namespaces, IPv6 and the ip command");
+        String option = "-Djava.net.preferIPv6Addresses=system";
+
+        ToolRunner.Run run = host(DEAD_IPV4, "-Dunrelated=true", "1s");
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(run.err()).contains("AWS cannot be reached at http://aws.test:8000", option);
+        assertThat(host(DEAD_IPV4, option, "60s").exit()).isZero();
+        assertThat(host("ip -6 address del 2001:db8::1/128 dev lo && " + DEAD_IPV4, "-Dunrelated=true", "1s")
+                        .err())
+                .as("without an IPv6 address")
+                .contains("AWS cannot be reached")
+                .doesNotContain(option);
     }
 }
