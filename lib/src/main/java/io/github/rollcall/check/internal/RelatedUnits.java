@@ -23,9 +23,7 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                 add(rows, "followed service", () -> Optional.of(followed(service.expand(name))));
             }
         }
-        String loaded = systemd.show(service.name(), "TriggeredBy").getOrDefault("TriggeredBy", "");
-        // systemctl quotes a name that has a backslash.
-        List<String> timers = service.words(loaded.replace("%", "%%")).stream()
+        List<String> timers = units(systemd.show(service.name(), "TriggeredBy"), "TriggeredBy")
                 .filter(name -> name.endsWith(".timer"))
                 .toList();
         // systemd does not keep a disabled timer loaded, so it is found by its name.
@@ -33,6 +31,12 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
             add(rows, "timer", () -> timer(name));
         }
         return rows;
+    }
+
+    /** Returns the units that properties list. systemctl quotes a name that has a backslash. */
+    private Stream<String> units(Map<String, String> shown, String... properties) {
+        return Stream.of(properties)
+                .flatMap(key -> service.words(shown.getOrDefault(key, "").replace("%", "%%")).stream());
     }
 
     private static void add(List<Row> rows, String check, Supplier<Optional<Finding>> finding) {
@@ -44,9 +48,10 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     }
 
     private Finding followed(String name) {
-        String state = systemd.show(name, "LoadState").getOrDefault("LoadState", "unknown");
+        Map<String, String> shown = systemd.show(name, "LoadState,UnitFileState,TriggeredBy,WantedBy,RequiredBy");
+        String state = shown.getOrDefault("LoadState", "unknown");
         return switch (state) {
-            case "loaded" -> Finding.ok(name + " exists");
+            case "loaded" -> socketActivation(name, shown).orElseGet(() -> Finding.ok(name + " exists"));
             case "not-found" ->
                 Finding.failed(
                         ExitCode.CONFIG,
@@ -58,6 +63,29 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                         service.name() + " follows " + name + ", which is " + state,
                         "see systemctl status " + name);
         };
+    }
+
+    /** Warns if only a request starts the followed service, because a host that is out of service gets no request. */
+    private Optional<Finding> socketActivation(String name, Map<String, String> shown) {
+        String state = shown.getOrDefault("UnitFileState", "");
+        Optional<String> socket = units(shown, "TriggeredBy")
+                .filter(unit -> unit.endsWith(".socket"))
+                .findFirst();
+        if (socket.isEmpty() || state.equals("enabled")) {
+            return Optional.empty();
+        }
+        // Another unit may start either service at boot. Ours then starts the followed one, through BindsTo=.
+        boolean hasOtherStarter = Stream.of(shown, systemd.show(service.name(), "WantedBy,RequiredBy"))
+                .flatMap(properties -> units(properties, "WantedBy", "RequiredBy"))
+                .anyMatch(unit -> !unit.equals(name) && !unit.equals(service.name()));
+        return hasOtherStarter
+                ? Optional.empty()
+                : Optional.of(Finding.warning(
+                        "only " + socket.get() + " starts " + name + ", so after a reboot " + service.name()
+                                + " waits for a request, and this host stays out of service",
+                        // A service without WantedBy= cannot be enabled.
+                        "run systemctl " + (state.equals("disabled") ? "enable " : "add-wants multi-user.target ")
+                                + name));
     }
 
     private Optional<Finding> timer(String name) {

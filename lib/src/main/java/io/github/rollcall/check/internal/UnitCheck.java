@@ -42,6 +42,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code timer}: The timer is disabled, stopped or masked. Warning.
  *   <li>{@code timer}: {@code systemd-analyze calendar} rejects an {@code OnCalendar=}, or the timer cannot be loaded. Failed.
  *   <li>{@code followed service}: A service in {@code BindsTo=} does not exist or is masked. Failed.
+ *   <li>{@code followed service}: Only a socket starts that service. Warning.
  * </ul>
  */
 @NullMarked

@@ -248,4 +248,49 @@ class UnitMistakesTest implements Systemd {
                 .contains("failed", "ngnix.service, which does not exist");
         assertThat(related("lbmanager.service")).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"elb-presence@app.service", "lbmanager-announce@app.service"})
+    void aServiceThatOnlyItsSocketStartsIsAWarning(String unit) {
+        shown.put(unit, Map.of("WantedBy", "app.service"));
+        shown.put(
+                "app.service",
+                Map.of(
+                        "LoadState",
+                        "loaded",
+                        "TriggeredBy",
+                        "app.socket",
+                        "UnitFileState",
+                        "disabled",
+                        "RequiredBy",
+                        unit));
+        assertThat(related(unit)).singleElement().asString().contains("followed service warning", "only app.socket");
+        assertThat(remedy(unit)).isEqualTo("run systemctl enable app.service");
+
+        shown.put("app.service", Map.of("LoadState", "loaded", "TriggeredBy", "app.socket", "UnitFileState", "static"));
+        assertThat(remedy(unit)).isEqualTo("run systemctl add-wants multi-user.target app.service");
+    }
+
+    private String remedy(String unit) {
+        return new RelatedUnits(this, example(unit, "")).rows().get(0).finding().remedy();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            # socket,   state,    wants the service, wants our unit
+            app.socket, enabled,  '',                app.service
+            app.socket, static,   multi-user.target, app.service
+            app.socket, disabled, '',                app.service multi-user.target
+            '',         disabled, '',                app.service
+            """)
+    void aServiceThatDoesNotDependOnItsSocketIsNoWarning(String socket, String state, String ofService, String ofUnit) {
+        shown.put("elb-presence@app.service", Map.of("WantedBy", ofUnit));
+        shown.put(
+                "app.service",
+                Map.of("LoadState", "loaded", "TriggeredBy", socket, "UnitFileState", state, "WantedBy", ofService));
+
+        assertThat(related("elb-presence@app.service")).containsExactly("followed service ok: app.service exists");
+    }
 }

@@ -110,6 +110,7 @@ class CheckUnitBootTest extends BootScene {
         expect("clustercron", "clustercron@other", "unit", "failed", "/etc/default/clustercron-other");
         softly.assertThat(unchecked).isEmpty();
         reportsMistakesThatSystemdAccepts();
+        warnsIfOnlyASocketStartsTheService();
         softly.assertThat(guest.run("lbmanager --check-unit app").exit()).isEqualTo(78);
 
         String shown = guest.run("script -qec 'stty cols 60; elb-presence --check-unit server-with-presence' /dev/null")
@@ -154,6 +155,21 @@ class CheckUnitBootTest extends BootScene {
         // An edit is checked before systemd has loaded it.
         guest.sh("echo OnCalendar=@daily >> /etc/systemd/system/clustercron@slip.timer.d/override.conf");
         expect(checkUnit("clustercron", "clustercron@slip"), "timer", "failed", "OnCalendar=@daily");
+    }
+
+    private void warnsIfOnlyASocketStartsTheService() {
+        guest.sh(
+                """
+                cd /etc/systemd/system
+                printf '[Socket]\\nListenStream=/run/lazy.sock\\n[Install]\\nWantedBy=sockets.target\\n' > lazy.socket
+                printf '[Unit]\\nRequires=lazy.socket\\n[Service]\\nExecStart=sleep infinity\\n' > lazy.service
+                cp /etc/default/elb-presence-app /etc/default/elb-presence-lazy
+                systemctl enable --now lazy.socket; systemctl enable elb-presence@lazy
+                """);
+        Run lazy = checkUnit("elb-presence", "elb-presence@lazy");
+        expect(lazy, "followed service", "warning", "only lazy.socket starts lazy.service");
+        guest.sh(CheckReport.of(lazy).row("followed service").remedy().replaceFirst("^run ", ""));
+        expect(checkUnit("elb-presence", "elb-presence@lazy"), "followed service", "ok", "lazy.service");
     }
 
     private Run checkUnit(String tool, String unit) {
