@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.ec2.InstanceIdentity;
+import io.github.rollcall.loadbalancer.internal.TargetGroupDetails;
 import io.github.rollcall.loadbalancer.internal.UnsuitableGroup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -26,7 +28,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetHealth
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** A target group of an application or network load balancer; its members are instances or addresses. Thread-safe. */
-public final class TargetGroupClient implements LoadBalancer {
+public final class TargetGroupClient extends TargetGroupDetails implements LoadBalancer {
     /** The zone of an address outside the VPC, which goes with it in every call; others have none there. */
     private static final String EVERYWHERE = "all";
 
@@ -36,6 +38,7 @@ public final class TargetGroupClient implements LoadBalancer {
     private final boolean ofIpv6;
     private final Integer port;
     private final Integer ownPort;
+    private final String protocol;
     /** Holds the zone that AWS last listed for each address and port. An empty string stands for no zone. */
     private final Map<Member, String> zones = new ConcurrentHashMap<>();
 
@@ -46,6 +49,7 @@ public final class TargetGroupClient implements LoadBalancer {
         ofIpv6 = group.ipAddressType() == TargetGroupIpAddressTypeEnum.IPV6;
         this.port = port;
         ownPort = group.port();
+        protocol = group.protocolAsString();
     }
 
     /** How an operator names a target group, {@code NAME|ARN[:PORT]}. @param port of the members, or null for the group's own */
@@ -245,19 +249,45 @@ public final class TargetGroupClient implements LoadBalancer {
     /** What is known about every member; where a port was asked for, about those on it. */
     @Override
     public List<MemberHealth> health() {
-        return describe(List.of()).stream()
-                .filter(h -> port == null || port.equals(h.member().port()))
+        return healthAndShifts(shifted -> {});
+    }
+
+    @Override
+    protected String protocol() {
+        return protocol;
+    }
+
+    @Override
+    protected List<MemberHealth> healthAndShifts(Consumer<Member> shifted) {
+        List<TargetHealthDescription> rows = rows(List.of()).stream()
+                .filter(row -> port == null || port.equals(row.target().port()))
                 .toList();
+        rows.stream()
+                .filter(TargetGroupClient::isShifted)
+                .forEach(row -> shifted.accept(health(row).member()));
+        return rows.stream().map(TargetGroupClient::health).toList();
+    }
+
+    /** With any other override, such as {@code zonal_shift_delegated_to_dns}, AWS does not say whether the target gets traffic. */
+    private static boolean isShifted(TargetHealthDescription row) {
+        return row.administrativeOverride() != null
+                && "zonal_shift_active".equals(row.administrativeOverride().stateAsString());
     }
 
     private List<MemberHealth> describe(List<Member> members) {
+        return rows(members).stream().map(TargetGroupClient::health).toList();
+    }
+
+    private List<TargetHealthDescription> rows(List<Member> members) {
         // The SDK sends an empty list as an empty parameter, and omits the parameter only for null.
         List<TargetDescription> filter = members.isEmpty() ? null : targets(members, this::listedZone);
         List<TargetHealthDescription> rows = AwsErrors.translate(() -> client.describeTargetHealth(
                         r -> SingleAttempt.ifRequested(r).targetGroupArn(arn).targets(filter)))
                 .targetHealthDescriptions();
-        List<MemberHealth> healths =
-                rows.stream().map(TargetGroupClient::health).toList();
+        if (rows.stream()
+                .anyMatch(row -> row.target() == null || row.target().id() == null || row.targetHealth() == null)) {
+            throw AwsErrors.foreign("a target without its health");
+        }
         if (ofAddresses) {
             rows.stream()
                     .map(TargetHealthDescription::target)
@@ -265,13 +295,10 @@ public final class TargetGroupClient implements LoadBalancer {
                             zoneKey(new Member(target.id(), target.port())),
                             Objects.toString(target.availabilityZone(), "")));
         }
-        return healths;
+        return rows;
     }
 
     private static MemberHealth health(TargetHealthDescription d) {
-        if (d.target() == null || d.target().id() == null || d.targetHealth() == null) {
-            throw AwsErrors.foreign("a target without its health");
-        }
         return MemberHealth.of(
                 new Member(canonical(d.target().id()), d.target().port()),
                 d.targetHealth().stateAsString(),

@@ -43,6 +43,8 @@ public final class Balancer {
     private final Map<Member, History<Write>> writes = new LinkedHashMap<>();
     private final Set<String> unhealthy = new HashSet<>();
     private final Map<String, String> unusedBecause = new HashMap<>();
+    private final Map<String, String> overrides = new HashMap<>();
+    private String protocol = "HTTP";
     private Duration healthyAfter = Duration.ofSeconds(10);
     private Duration deregistrationDelay = Duration.ofMinutes(5);
     private boolean hasListener = true;
@@ -97,6 +99,24 @@ public final class Balancer {
     public Balancer inDisabledZone(String id) {
         return change(() ->
                 unusedBecause.put(id, "Target is in an Availability Zone that is not enabled for the load balancer"));
+    }
+
+    /** Sets the protocol of a target group. With QUIC, a registration needs a server ID. */
+    public Balancer protocol(String name) {
+        return change(() -> protocol = name);
+    }
+
+    String protocol() {
+        return protocol;
+    }
+
+    /** Sets the {@code AdministrativeOverride} of a target, such as {@code zonal_shift_active}. Its health does not change. */
+    public Balancer override(String id, String state) {
+        return change(() -> overrides.put(id, state));
+    }
+
+    String overrideOf(String id) {
+        return overrides.getOrDefault(id, "no_override");
     }
 
     /** Makes the health checks of an instance or address fail. */

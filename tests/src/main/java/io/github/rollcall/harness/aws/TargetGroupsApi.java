@@ -69,7 +69,7 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
         return TargetGroup.builder()
                 .targetGroupArn(group.arn())
                 .targetGroupName(group.name)
-                .protocol("HTTP")
+                .protocol(group.protocol())
                 .port(group.port)
                 .vpcId(StrictAws.VPC)
                 .targetType(group.ofAddresses ? TargetTypeEnum.IP : TargetTypeEnum.INSTANCE)
@@ -93,6 +93,7 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                                         .availabilityZone(group.ofAddresses ? StrictAws.ZONE : null)
                                         .build())
                                 .targetHealth(health(group, member, time))
+                                .administrativeOverride(override -> override.state(group.overrideOf(member.id())))
                                 .build())
                         .toList())
                 .build();
@@ -141,6 +142,11 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                         "The following targets are not in a running state and cannot be registered: '" + member.id()
                                 + "'");
             }
+        }
+        if (group.protocol().endsWith("QUIC")
+                && request.targets().stream().anyMatch(target -> target.quicServerId() == null)) {
+            // The API model requires the ID. AWS's wording is not known.
+            throw error("ValidationError", "A QUIC server ID is required");
         }
         if (!group.hasRoomFor(members)) {
             throw error("TooManyTargets", "The quota for the number of targets has been reached");
