@@ -172,4 +172,19 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
         assertThat(requests).filteredOn(IamRequest::isWrite).hasSize(2).noneMatch(request -> request.body()
                 .contains("i-1"));
     }
+
+    @Test
+    void aQuicTargetGroupFails() {
+        StrictAws aws = closed(StrictAws.inRealTime().withoutLimits());
+        aws.targetGroup("api").protocol("TCP_QUIC");
+        labelled(web, "rollcall.announce=" + API);
+
+        CheckReport report = CheckReport.of(check("--announce", "--termination-hook", "drain", "--aws-timeout", "20s")
+                .aws(aws.url())
+                .run());
+
+        assertThat(report.with("failed"))
+                .anyMatch(row ->
+                        row.check().endsWith("api protocol") && row.detail().contains("TCP_QUIC"));
+    }
 }

@@ -8,6 +8,7 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.tool.ExitCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -74,14 +75,19 @@ public final class TargetCheck {
         return this;
     }
 
-    /** Checks that a listener forwards to it. The row is "not checked" if the policy does not allow describing it. */
+    /**
+     * Checks that a new member can be registered, and that a listener forwards to it. The listener's row is "not checked" if the
+     * policy does not allow describing the load balancer.
+     */
     public TargetCheck listener() {
+        protocol();
         addOptional("listener", PlacementChecks::listener);
         return this;
     }
 
-    /** Checks the listener for a tool that must describe the load balancer. A missing listener is only a warning. */
+    /** Does the same as {@link #listener} for a tool that must describe the load balancer. A missing listener is only a warning. */
     public TargetCheck description() {
+        protocol();
         list.add(label + " listener", target, found -> PlacementChecks.listener(found)
                 .orWarning("they can still be registered"));
         requireEc2.accept(needs.listing());
@@ -146,6 +152,13 @@ public final class TargetCheck {
         list.addOptional(label + " attachment", target.and(check, Pair::new), pair -> pair.other()
                 .of(pair.target().identifier()));
         return this;
+    }
+
+    /** Adds a row only if no member can be registered. A tool that only reads or deregisters works with every protocol. */
+    private void protocol() {
+        String name = label + " protocol";
+        list.group(name, client().optional(), (rows, found) -> found.flatMap(QuicGroups::problem)
+                .ifPresent(problem -> rows.report(name, Finding.failed(ExitCode.CONFIG, problem, QuicGroups.REMEDY))));
     }
 
     /** The tool works without the requests of such a check, so their failure does not fail the check. */
