@@ -198,8 +198,8 @@ public final class Rollcall implements AutoCloseable {
      * deregistered since it was listed also stays out. If the list is empty, the block does not run.
      *
      * @param timeout the longest time for each step: a request with its retries, the drain, and the return to service
-     * @throws RollcallException with 75 if only unhealthy members would remain; with 78 if the list is the result of {@link
-     *     #registrations} for an instance that is in no load balancer
+     * @throws RollcallException with 75 if only unhealthy members, or members of a shifted zone, would remain; with 78 if a member is
+     *     in a QUIC target group, or if the list is the result of {@link #registrations} for an instance that is in no load balancer
      */
     public void whileOut(List<Registration> members, Duration timeout, Block block) {
         clients.registrations().whileOut(members, timeout, unchecked(block));

@@ -123,4 +123,21 @@ class RollOfTwoTest {
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(deployed).containsExactly("i-2");
     }
+
+    @Test
+    void aZonalShiftStopsTheRollBeforeTheLastInstanceThatGetsTraffic() {
+        api.override("i-1", "zonal_shift_active");
+
+        assertThat(roll().exit()).isEqualTo(75);
+        assertThat(deployed).containsExactly("i-1");
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
+    void aQuicGroupIsNotRolled() {
+        api.protocol("TCP_QUIC");
+
+        assertThat(roll().exit()).isEqualTo(78);
+        assertThat(world.aws.calls("DeregisterTargets")).isEmpty();
+    }
 }

@@ -120,6 +120,99 @@ class ScriptRegistrationsTest {
     }
 
     @Test
+    void aZonalShiftKeepsTheLastMemberThatGetsTraffic() {
+        api.override("i-2", "zonal_shift_active");
+
+        assertEnds(
+                patch("i-1"), 75, "i-1:8080 is the last healthy member", "i-2:8080 is in service, but a zonal shift");
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+
+        assertEnds(patch("i-2"), 0);
+        assertThat(seen).containsExactly(State.ABSENT);
+        assertThat(world.open().members("tg/api")).hasSize(2).allMatch(Registration::isHealthy);
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT)), 0, "no healthy member remains");
+    }
+
+    @Test
+    void aNewMemberOfTheShiftedZoneIsNotAwaited() {
+        api.with("i-3").override("i-2", "zonal_shift_active").override("i-3", "zonal_shift_active");
+        api.deregistrationDelay(Duration.ZERO)
+                .healthyAfter(Duration.ofHours(1))
+                .deregister(SECOND)
+                .register(SECOND);
+
+        assertEnds(patch("i-1"), 75, "last healthy member");
+    }
+
+    @Test
+    void aMemberOfTheShiftedZoneIsPatchedIfNoOtherZoneHasAMember() {
+        api.override("i-1", "zonal_shift_active").override("i-2", "zonal_shift_active");
+
+        assertEnds(patch("i-1"), 0);
+        assertThat(seen).containsExactly(State.ABSENT);
+    }
+
+    @Test
+    void aMemberOfAnotherZoneCoversDuringAZonalShift() {
+        api.with("i-3").override("i-2", "zonal_shift_active");
+
+        assertEnds(patch("i-1"), 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zonal_shift_delegated_to_dns", "unknown", "a_later_state"})
+    void otherOverridesDoNotCountAsAZonalShift(String state) {
+        api.override("i-2", state);
+
+        assertEnds(patch("i-1"), 0);
+    }
+
+    @Test
+    void aZonalShiftDuringTheDrainPutsTheMemberBack() {
+        aws.afterEachCall(call -> {
+            if (call.operation().equals("DeregisterTargets")) {
+                api.override("i-2", "zonal_shift_active");
+            }
+        });
+
+        assertEnds(patch("i-1"), 75, "no other member is healthy after the drain", "zonal shift");
+        assertThat(seen).isEmpty();
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"QUIC", "TCP_QUIC"})
+    void aQuicTargetIsNotTakenOutOfAnyGroupForABlock(String protocol) {
+        aws.targetGroup("h3").protocol(protocol).with("i-1", "i-2");
+
+        assertEnds(patch("i-1"), 78, "tg/h3: i-1:8080 was not taken out", "protocol " + protocol);
+        assertEnds(
+                world.run(rc -> rc.whileOut(List.of(Registration.of("tg/h3", "i-1")), TIMEOUT, () -> {})),
+                78,
+                protocol);
+        assertThat(aws.calls("DeregisterTargets")).isEmpty();
+        assertThat(world.open().leftOut("tg/h3")).isEmpty();
+
+        assertEnds(world.run(rc -> rc.whileOut(rc.members("tg/api").subList(0, 1), TIMEOUT, () -> {})), 0);
+    }
+
+    @Test
+    void aQuicTargetThatIsAlreadyOutDoesNotStopTheBlock() {
+        aws.targetGroup("h3").protocol("QUIC").with("i-1", "i-2").deregister(FIRST);
+
+        assertEnds(patch("i-1"), 0, "stays out");
+        assertThat(seen).containsExactly(State.ABSENT);
+    }
+
+    @Test
+    void aQuicTargetCanBeRetired() {
+        api.protocol("TCP_QUIC");
+
+        assertEnds(world.run(rc -> rc.takeOut(rc.registrations("i-1", ""), TIMEOUT)), 0, "putBack cannot", "TCP_QUIC");
+        assertThat(api.state("i-1")).isEqualTo(State.ABSENT);
+    }
+
+    @Test
     void theLastHealthyMemberIsKeptUnlessItIsTheOnlyOne() {
         api.failHealthChecks("i-2");
         assertEnds(patch("i-1"), 75, "i-1:8080 is the last healthy member", "i-2:8080 is out of service");

@@ -2,7 +2,10 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.QuicGroups;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -40,6 +43,25 @@ record ChangedMember(Place place, Deregistration deregistration, Origin origin) 
 
     boolean isRecorded() {
         return origin == Origin.RECORDED || origin == Origin.LEFT_OUT;
+    }
+
+    /** Fails if {@code whileOut} would have to register the member again, and could not. */
+    void checkThatItCanReturn() {
+        QuicGroups.problem(place.balancer()).filter(problem -> isOurs()).ifPresent(problem -> {
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    this + " was not taken out, because it could not be put back: " + problem,
+                    QuicGroups.REMEDY,
+                    null);
+        });
+    }
+
+    /** Only warns, for {@code takeOut}, whose purpose can be to retire the member. */
+    void warnIfItCannotReturn() {
+        QuicGroups.problem(place.balancer()).ifPresent(problem -> log().warn(
+                        "putBack cannot register this member again: " + problem + "; " + QuicGroups.REMEDY,
+                        "member",
+                        member()));
     }
 
     static boolean isOut(State state) {

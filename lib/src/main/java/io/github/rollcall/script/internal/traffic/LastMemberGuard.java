@@ -3,6 +3,7 @@ package io.github.rollcall.script.internal.traffic;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
 import io.github.rollcall.tool.ExitCode;
@@ -29,19 +30,35 @@ final class LastMemberGuard {
     /** Scripts hold this claim from their check to their record, so that two of them cannot rely on each other. */
     private static final String CHECKING = "checking";
 
-    /** One load balancer at one moment. */
-    private record View(List<ChangedMember> targets, List<MemberHealth> listed, List<Deregistration> away) {
+    /**
+     * One load balancer at one moment.
+     *
+     * @param hadTraffic true if a target got traffic before its deregistration, so that a zonal shift counts
+     */
+    private record View(
+            List<ChangedMember> targets, MemberListing listing, List<Deregistration> away, boolean hadTraffic) {
+        View(List<ChangedMember> targets, MemberListing listing, List<Deregistration> away) {
+            this(targets, listing, away, LastMemberRule.getsTraffic(listing, members(targets)));
+        }
+
+        private static Set<Member> members(List<ChangedMember> targets) {
+            return targets.stream().map(ChangedMember::member).collect(Collectors.toSet());
+        }
+
         Place place() {
             return targets.get(0).place();
         }
 
         Set<Member> leaving() {
-            return targets.stream().map(ChangedMember::member).collect(Collectors.toSet());
+            return members(targets);
         }
 
         Verdict verdict() {
             return LastMemberRule.judge(
-                    listed, leaving(), away.stream().map(Deregistration::member).collect(Collectors.toSet()));
+                    listing.members(),
+                    hadTraffic ? listing.shifted() : Set.of(),
+                    leaving(),
+                    away.stream().map(Deregistration::member).collect(Collectors.toSet()));
         }
 
         boolean isEmptied() {
@@ -62,11 +79,14 @@ final class LastMemberGuard {
         /** Describes the other members, each with a leading semicolon. */
         String others() {
             StringBuilder text = new StringBuilder();
-            listed.stream()
+            listing.members().stream()
                     .filter(one -> !leaving().contains(one.member()))
                     .limit(5)
                     .forEach(one -> text.append(
-                            "; " + one.member() + " is " + one.state().words()));
+                            "; " + one.member() + " is " + one.state().words()
+                                    + (listing.shifted().contains(one.member())
+                                            ? ", but a zonal shift keeps traffic from it"
+                                            : "")));
             away.stream()
                     .filter(one -> !leaving().contains(one.member()))
                     .forEach(one -> text.append("; a script took " + one.member() + " out; " + one.remedy()));
@@ -77,7 +97,7 @@ final class LastMemberGuard {
     private final ScriptClock clock;
     private final DeregistrationRecords records;
     private final List<List<ChangedMember>> byPlace;
-    private final List<List<ChangedMember>> covered = new ArrayList<>();
+    private final List<View> covered = new ArrayList<>();
 
     LastMemberGuard(ScriptClock clock, DeregistrationRecords records, List<ChangedMember> targets) {
         this.clock = clock;
@@ -103,11 +123,11 @@ final class LastMemberGuard {
             boolean isRetirement =
                     targets.stream().map(ChangedMember::deregistration).allMatch(records.rolls()::hasHadItsTurn);
             if (!others.isEmpty() && !isRetirement) {
-                List<MemberHealth> listed = retry.get(place.balancer()::health);
+                MemberListing listing = retry.get(() -> MemberListing.read(place.balancer()));
                 List<Deregistration> out = others.stream()
-                        .filter(record -> records.mayStillBeOut(record, listed))
+                        .filter(record -> records.mayStillBeOut(record, listing.members()))
                         .toList();
-                refuseIfEmptied(new View(targets, listed, out));
+                refuseIfEmptied(new View(targets, listing, out));
             }
         }
     }
@@ -138,8 +158,8 @@ final class LastMemberGuard {
     }
 
     /**
-     * Waits while another member is about to serve, and refuses to take out the last healthy one. Otherwise it passes the updated
-     * members to the action, and returns them.
+     * Waits while another member is about to serve, and refuses to take out the last healthy one or one that cannot return.
+     * Otherwise it passes the updated members to the action, and returns them.
      */
     List<ChangedMember> admit(Retry retry, Consumer<List<ChangedMember>> action) {
         List<View> views = retry.get(() -> {
@@ -148,6 +168,7 @@ final class LastMemberGuard {
                     throw new RollcallException(ExitCode.TEMPORARY, "another script is about to take a member out");
                 }
                 List<View> current = byPlace.stream().map(this::view).toList();
+                targets(current).forEach(ChangedMember::checkThatItCanReturn);
                 if (refused(current).isEmpty()) {
                     accept(current);
                     action.accept(targets(current));
@@ -186,15 +207,17 @@ final class LastMemberGuard {
                             .anyMatch(one -> one.isOurs()
                                     && !one.isRecorded()
                                     && one.deregistration().wasHealthy())) {
-                covered.add(view.targets);
+                covered.add(view);
             }
         }
     }
 
     /** Fails if the other members have stopped serving during the drain, for example because of a script on another host. */
     void confirm(Retry retry) {
-        for (List<ChangedMember> targets : covered) {
-            View view = new View(targets, retry.get(targets.get(0).place().balancer()::health), List.of());
+        for (View before : covered) {
+            MemberListing listing =
+                    retry.get(() -> MemberListing.read(before.place().balancer()));
+            View view = new View(before.targets, listing, List.of(), before.hadTraffic);
             if (view.verdict() != Verdict.COVERED) {
                 throw new RollcallException(
                         ExitCode.TEMPORARY,
@@ -225,16 +248,17 @@ final class LastMemberGuard {
 
     private View read(List<ChangedMember> targets) {
         Place place = targets.get(0).place();
-        List<MemberHealth> listed = place.balancer().health();
+        MemberListing listing = MemberListing.read(place.balancer());
         Map<Member, State> states = new HashMap<>();
-        listed.forEach(
-                one -> states.put(place.member(one.member().id(), one.member().port()), one.state()));
+        listing.members()
+                .forEach(one ->
+                        states.put(place.member(one.member().id(), one.member().port()), one.state()));
         return new View(
                 targets.stream()
                         .map(one -> one.seenAs(states.getOrDefault(one.member(), State.ABSENT)))
                         .toList(),
-                listed,
-                records.in(place, listed));
+                listing,
+                records.in(place, listing.members()));
     }
 
     private static void warnIfLast(View view) {
@@ -246,7 +270,7 @@ final class LastMemberGuard {
 
     private static void warnOfOtherPorts(View view) {
         Set<String> ids = view.leaving().stream().map(Member::id).collect(Collectors.toSet());
-        view.listed.stream()
+        view.listing.members().stream()
                 .filter(one -> one.state() == State.IN_SERVICE)
                 .map(MemberHealth::member)
                 .filter(member -> ids.contains(member.id()) && !view.leaving().contains(member))

@@ -3,6 +3,7 @@ package io.github.rollcall.script.internal.traffic;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.loadbalancer.internal.MemberListing;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -17,7 +18,7 @@ final class LastMemberRule {
         NOT_SERVING,
         /** No other member is in service, but one may be soon. */
         NOT_YET,
-        /** The other members are unhealthy, are draining, or were left out by a script. */
+        /** The other members are unhealthy, are draining, are in a shifted zone, or were left out by a script. */
         LAST,
         /** There is no other member that could serve, as in a group of one. */
         ONLY
@@ -25,24 +26,40 @@ final class LastMemberRule {
 
     private LastMemberRule() {}
 
+    /** Returns true if a zonal shift can matter. If the leaving members get no traffic anyway, only the health counts. */
+    static boolean getsTraffic(MemberListing listing, Set<Member> leaving) {
+        return listing.members().stream()
+                .anyMatch(one -> one.state() == State.IN_SERVICE
+                        && leaving.contains(one.member())
+                        && !listing.shifted().contains(one.member()));
+    }
+
     /**
      * Returns the verdict for one load balancer.
      *
+     * @param shifted the members that cannot take over because of a zonal shift
      * @param away the members that a script has recorded as temporarily out, whatever AWS reports about them
      */
-    static Verdict judge(List<MemberHealth> listed, Set<Member> leaving, Set<Member> away) {
+    static Verdict judge(List<MemberHealth> listed, Set<Member> shifted, Set<Member> leaving, Set<Member> away) {
         List<MemberHealth> others =
                 listed.stream().filter(one -> !leaving.contains(one.member())).toList();
-        if (others.stream().anyMatch(one -> one.state() == State.IN_SERVICE && !away.contains(one.member()))) {
+        List<MemberHealth> candidates = others.stream()
+                .filter(one -> one.state() == State.INITIAL || one.state() == State.IN_SERVICE)
+                .toList();
+        List<MemberHealth> reachable = candidates.stream()
+                .filter(one -> !shifted.contains(one.member()))
+                .toList();
+        if (reachable.stream().anyMatch(one -> one.state() == State.IN_SERVICE && !away.contains(one.member()))) {
             return Verdict.COVERED;
         }
         if (listed.stream().noneMatch(one -> one.state() == State.IN_SERVICE && leaving.contains(one.member()))) {
             return Verdict.NOT_SERVING;
         }
-        if (others.stream().anyMatch(one -> one.state() == State.INITIAL || one.state() == State.IN_SERVICE)) {
+        if (!reachable.isEmpty()) {
             return Verdict.NOT_YET;
         }
         boolean isOtherOut = !leaving.containsAll(away)
+                || !candidates.isEmpty()
                 || others.stream()
                         .anyMatch(one -> one.state() == State.OUT_OF_SERVICE || one.state() == State.DRAINING);
         return isOtherOut ? Verdict.LAST : Verdict.ONLY;

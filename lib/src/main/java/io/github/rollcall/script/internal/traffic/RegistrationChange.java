@@ -38,6 +38,7 @@ final class RegistrationChange {
             LastMemberGuard guard = new LastMemberGuard(clock, records, targets);
             guard.checkInterruptedRoll(traffic.retry());
             List<ChangedMember> current = guard.warn();
+            current.forEach(ChangedMember::warnIfItCannotReturn);
             begin(current);
             drain(current);
         });

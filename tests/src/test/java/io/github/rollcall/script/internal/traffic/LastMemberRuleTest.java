@@ -35,7 +35,17 @@ class LastMemberRuleTest {
         List<MemberHealth> listed =
                 List.of(new MemberHealth(LEAVING, leaving, "", ""), new MemberHealth(OTHER, other, "", ""));
 
-        assertThat(LastMemberRule.judge(listed, Set.of(LEAVING), isOtherAway ? Set.of(OTHER) : Set.of()))
+        assertThat(LastMemberRule.judge(listed, Set.of(), Set.of(LEAVING), isOtherAway ? Set.of(OTHER) : Set.of()))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IN_SERVICE, LAST", "INITIAL, LAST", "OUT_OF_SERVICE, LAST", "UNUSED, ONLY"})
+    void aMemberOfAShiftedZoneCannotTakeOver(State other, Verdict expected) {
+        List<MemberHealth> listed =
+                List.of(new MemberHealth(LEAVING, State.IN_SERVICE, "", ""), new MemberHealth(OTHER, other, "", ""));
+
+        assertThat(LastMemberRule.judge(listed, Set.of(OTHER), Set.of(LEAVING), Set.of()))
                 .isEqualTo(expected);
     }
 }
