@@ -6,6 +6,7 @@ import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.script.internal.Clients;
 import io.github.rollcall.script.internal.ClusterJobs;
 import io.github.rollcall.script.internal.Commands;
+import io.github.rollcall.script.internal.EtcdPatience;
 import io.github.rollcall.script.internal.Keys;
 import io.github.rollcall.script.internal.Notices;
 import io.github.rollcall.script.internal.ScriptOptions;
@@ -288,7 +289,7 @@ public final class Rollcall implements AutoCloseable {
 
     /** Returns the members of the etcd cluster, sorted by name. The list says nothing about their health. */
     public List<EtcdNode> etcdMembers() {
-        return clients.etcd().cluster().members().members().stream()
+        return EtcdPatience.read(() -> clients.etcd().cluster().members()).members().stream()
                 .map(member -> new EtcdNode(
                         member.hexId(),
                         member.name(),

@@ -39,7 +39,7 @@ public final class Keys {
 
     /** Returns the keys without the path, including malformed keys. */
     public List<String> list() {
-        return etcd.all(path.key("")).stream()
+        return EtcdPatience.read(() -> etcd.all(path.key(""))).stream()
                 .map(EtcdEntry::key)
                 .map(path::relative)
                 .toList();
@@ -52,20 +52,32 @@ public final class Keys {
             throw new RollcallException(
                     ExitCode.USAGE, "the key " + Printable.quote(key) + " is malformed: " + e.getMessage());
         }
-        etcd.transaction().put(path.key(path.relative(key)), "").commit();
+        String whole = path.key(path.relative(key));
+        awaitEtcd(whole);
+        EtcdPatience.writeOnce(etcd.transaction().put(whole, ""), "the key may have been written");
+    }
+
+    /** A refusal is a response too. The user may be allowed to write a key without being allowed to read it. */
+    private void awaitEtcd(String key) {
+        try {
+            var unused = EtcdPatience.read(() -> etcd.get(key));
+        } catch (RollcallException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+        }
     }
 
     /** Returns false if the key did not exist. A malformed key can be deleted. */
     public boolean delete(String key) {
         String whole = path.key(path.relative(key));
-        boolean existed = etcd.get(whole).isPresent();
-        etcd.transaction().delete(whole).commit();
+        boolean existed = EtcdPatience.read(() -> etcd.get(whole)).isPresent();
+        EtcdPatience.writeOnce(etcd.transaction().delete(whole), "the key may have been deleted");
         return existed;
     }
 
     public List<Difference> differences(AwsClients aws) {
-        DesiredState desired = new DesiredState(path.toString());
-        new PrefixWatcher(etcd, path.key(""), Duration.ofMinutes(1), desired::apply, reset -> {}).readOnce();
+        DesiredState desired = EtcdPatience.read(this::desiredState);
         LoadBalancerApis apis = new LoadBalancerApis(aws, REQUESTS_PER_SECOND, () -> {});
         List<Difference> differences = new ArrayList<>();
         for (LoadBalancerId id : new TreeSet<>(desired.balancers())) {
@@ -87,6 +99,12 @@ public final class Keys {
             }
         }
         return List.copyOf(differences);
+    }
+
+    private DesiredState desiredState() {
+        DesiredState desired = new DesiredState(path.toString());
+        new PrefixWatcher(etcd, path.key(""), Duration.ofMinutes(1), desired::apply, reset -> {}).readOnce();
+        return desired;
     }
 
     private static List<String> without(Set<Member> members, Set<Member> others) {
