@@ -130,7 +130,7 @@ class RepeatedLoopTest {
     void deletingTheNamedFileEndsTheRefusal() throws IOException {
         leaveTheSecondOut();
 
-        Files.delete(Path.of(assertRefused().err().replaceFirst("(?s).* delete ", "")));
+        Files.delete(Path.of(assertRefused().err().replaceFirst("(?s).* is recorded in (.*); see docs/.*", "$1")));
 
         assertExit(loop(RepeatedLoopTest::succeed), 0);
         assertThat(api.registered()).containsExactly(FIRST);

@@ -65,11 +65,11 @@ final class LastMemberGuard {
             return verdict() != Verdict.COVERED && verdict() != Verdict.NOT_SERVING;
         }
 
-        RollcallException refusal(String override) {
+        RollcallException refusal(String remedy) {
             return new RollcallException(
                     ExitCode.TEMPORARY,
                     place().name() + ": " + names() + " is the last healthy member, so it was not taken out" + others()
-                            + "; " + override);
+                            + "; " + remedy);
         }
 
         String names() {
@@ -137,7 +137,8 @@ final class LastMemberGuard {
             String files = view.away.stream()
                     .map(record -> records.file(record).toString())
                     .collect(Collectors.joining(" and "));
-            throw view.refusal("to leave it out and accept an outage, delete " + files);
+            throw view.refusal("the interrupted run is recorded in " + files
+                    + "; see docs/library-reference.md#an-interrupted-loop");
         }
     }
 
@@ -177,7 +178,7 @@ final class LastMemberGuard {
             }
         });
         refused(views).ifPresent(view -> {
-            throw view.refusal("to accept an outage, use takeOut and putBack");
+            throw view.refusal("see docs/library.md#what-can-go-wrong");
         });
         return targets(views);
     }
