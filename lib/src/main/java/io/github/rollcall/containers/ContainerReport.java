@@ -3,6 +3,7 @@ package io.github.rollcall.containers;
 import io.github.rollcall.containers.internal.publish.ContainerView;
 import io.github.rollcall.containers.internal.publish.KeyWriter;
 import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Status;
@@ -29,8 +30,8 @@ record ContainerReport(KeyWriter publisher, ContainerWatcher watcher, Lifecycle 
                             new Status.Notice(Status.Level.WARNING, container.name() + ": " + warning, "")));
             container
                     .problems()
-                    .forEach(problem ->
-                            notices.add(new Status.Notice(Status.Level.ERROR, container.name() + ": " + problem, "")));
+                    .forEach(problem -> notices.add(new Status.Notice(
+                            Status.Level.ERROR, container.name() + ": " + problem, Publication.PRECAUTION)));
         }
         return new Status(
                 "", notices, containers.stream().map(ContainerView::subject).toList(), publisher.changes());

@@ -103,7 +103,7 @@ public final class EtcdPresenceCheck {
                         "targets",
                         Finding.notChecked(
                                 "without a lifecycle hook, etcd-presence does not call AWS",
-                                "run lbmanager --check once the containers are announced"));
+                                "run lbmanager --check-unit lbmanager on its host once the containers are announced"));
             }
         });
     }

@@ -266,7 +266,7 @@ public final class EtcdPresenceService implements Monitored {
             }
             LOG.warn("the etcd user has no access to " + AnnouncementJournal.ROOT
                     + ", so after a crash the keys of stopped containers stay until their leases expire;"
-                    + " grant the access and restart etcd-presence");
+                    + " grant the access, which takes effect at the next start; see docs/security.md#rights-in-etcd");
             return Optional.empty();
         }
     }

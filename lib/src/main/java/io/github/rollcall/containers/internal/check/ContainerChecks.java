@@ -51,7 +51,7 @@ public final class ContainerChecks {
     }
 
     private static Finding describe(Publication publication, boolean isNamed) {
-        String remedy = "correct the labels or ports, and recreate the container";
+        String remedy = "correct the labels or ports; " + Publication.PRECAUTION;
         List<String> mistakes = Stream.concat(publication.problems().stream(), publication.warnings().stream())
                 .toList();
         if (!publication.problems().isEmpty()) {

@@ -123,7 +123,7 @@ final class ContainerPresence {
             loggedProblems.clear();
         }
         publication = next;
-        logOnce(next.problems(), log::error);
+        logOnce(next.problems(), problem -> log.error(problem + "; " + Publication.PRECAUTION));
         logOnce(next.warnings(), log::warn);
         logOnce(next.notes(), log::info);
     }

@@ -29,6 +29,10 @@ public record Publication(
         List<String> problems,
         List<String> warnings,
         List<String> notes) {
+    /** Accompanies every problem. A corrected label can write the first key of a load balancer. */
+    public static final String PRECAUTION =
+            "a change of labels or ports can deregister members, so first read docs/etcd-presence.md#changing-labels-or-ports";
+
     public String id() {
         return container.id();
     }
