@@ -22,7 +22,8 @@ import org.jspecify.annotations.NullMarked;
 final class HttpPortCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_METRICS_BYTES = 16 * 1024 * 1024;
-    private static final String OTHER_PORT = "stop the program that uses the port, or choose another port";
+    private static final String OTHER_PORT =
+            "choose another port, or stop the program that uses the port if it is not needed";
 
     private HttpPortCheck() {}
 

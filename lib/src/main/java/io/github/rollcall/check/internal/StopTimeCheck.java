@@ -42,11 +42,13 @@ final class StopTimeCheck {
         if (limit.isZero() || limit.compareTo(needed) > 0) {
             return Optional.empty();
         }
-        return Optional.of(Finding.warning(
-                "TimeoutStopSec is " + Durations.format(limit) + ", but a stop can take " + Durations.format(needed)
-                        + ", so systemd may kill " + tool.name() + " while requests still arrive",
-                "set TimeoutStopSec=" + needed.plus(MARGIN).toSeconds()
-                        + "s with systemctl edit, or shorten the tool's waits"));
+        return Optional.of(
+                Finding.warning(
+                        "TimeoutStopSec is " + Durations.format(limit) + ", but a stop can take "
+                                + Durations.format(needed) + ", so systemd may kill " + tool.name()
+                                + " while requests still arrive",
+                        "set TimeoutStopSec=" + needed.plus(MARGIN).toSeconds()
+                                + "s with systemctl edit, or shorten the tool's waits; see docs/install.md#changing-a-setting"));
     }
 
     private Duration needed() {

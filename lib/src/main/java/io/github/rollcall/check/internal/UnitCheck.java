@@ -153,7 +153,8 @@ public final class UnitCheck {
                     : Optional.of(new Row(
                             "settings file",
                             Finding.warning(
-                                    file + ": " + String.join("; ", problems), "correct or delete these lines")));
+                                    file + ": " + String.join("; ", problems),
+                                    "correct or delete these lines; see docs/install.md#changing-a-setting")));
         } catch (RollcallException e) {
             return Optional.of(new Row("settings file", Finding.notChecked(e.problem())));
         } catch (IOException e) {

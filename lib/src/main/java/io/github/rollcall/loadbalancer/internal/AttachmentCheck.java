@@ -41,8 +41,8 @@ public final class AttachmentCheck {
             return usesElbHealthChecks
                     ? Finding.warning(
                             attachment + ", which uses ELB health checks and may replace a deregistered instance",
-                            "remove only ELB from the group's health check types, which makes Security Hub's control"
-                                    + " AutoScaling.1 fail, or see 'Attached target groups' in docs/lifecycle.md")
+                            "see docs/lifecycle.md#attached-target-groups; if you remove only ELB from the health check types,"
+                                    + " a failed service no longer gets its instance replaced, and Security Hub's control AutoScaling.1 fails")
                     : Finding.ok(attachment + ", which does not use ELB health checks");
         }
     }

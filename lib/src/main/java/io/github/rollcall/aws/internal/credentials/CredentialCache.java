@@ -188,8 +188,8 @@ public final class CredentialCache {
             // A file that is being rewritten may be missing or empty for a moment.
             throw new RollcallException(
                     ExitCode.TEMPORARY,
-                    "the configured AWS credentials are missing; restore them, or restart this tool to use"
-                            + " the instance role");
+                    "the configured AWS credentials are missing; restore them; the instance role is used only after"
+                            + " a restart, which can take the host out of service");
         }
         return source;
     }
