@@ -28,7 +28,8 @@ public class CheckOptions extends OptionGroup {
             names = "--check",
             order = 1,
             description = "Test everything that this command line needs, including permissions, print a report and"
-                    + " exit. It is safe in production.")
+                    + " exit. It is safe in production. If the tool runs a command, put --check before the command."
+                    + " Otherwise the command runs, with --check as its argument.")
     private boolean isRequested;
 
     // As with --help, the command's required parameters are then not required.
