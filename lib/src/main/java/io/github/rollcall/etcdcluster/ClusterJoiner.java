@@ -108,6 +108,13 @@ final class ClusterJoiner implements AutoCloseable {
         return decision;
     }
 
+    /** Logs each warning about the set-up of a start once. */
+    void warn(ClusterView view, Decision decision) {
+        if (mode == Mode.START) {
+            preflight.warn(view, decision.verdict());
+        }
+    }
+
     /** Returns the time spent on downloading and restoring backups, which does not count against {@code --wait}. */
     Duration restoreTime() {
         return restorer.elapsed();
@@ -126,6 +133,7 @@ final class ClusterJoiner implements AutoCloseable {
 
     /** Takes one step. Returns the lines to print, or empty if the group must be observed again. */
     private Optional<EtcdEnvironment> execute(ClusterView view, Decision decision) {
+        warn(view, decision);
         preflight.check(view, decision.verdict());
         return switch (decision.verdict()) {
             case NEW -> found(view, (Decision.New) decision);

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
+import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.tool.Log;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,6 +24,13 @@ final class DecisionLog {
     void warn(String event, String reason) {
         if (reported.add(reason)) {
             log.warn(event, "reason", reason);
+        }
+    }
+
+    /** Logs a warning that {@code --check} reports too. */
+    void warn(Finding finding) {
+        if (reported.add(finding.detail())) {
+            log.warn(finding.detail() + "; " + finding.remedy());
         }
     }
 }

@@ -5,6 +5,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
 import io.github.rollcall.etcdcluster.Prober.Need;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
+import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -92,7 +93,9 @@ public record EtcdClusterService(
         return inBackground(effective(mode), store, (log, joiner) -> {
             ClusterView view = joiner.inspect();
             Log.of(TOOL).info("probed the instances", "etcds", view.findings());
-            return joiner.decide(view).exit();
+            Decision decision = joiner.decide(view);
+            joiner.warn(view, decision);
+            return decision.exit();
         });
     }
 

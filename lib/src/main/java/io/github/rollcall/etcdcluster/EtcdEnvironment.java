@@ -6,6 +6,7 @@ import io.github.rollcall.tool.RollcallException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What is printed for etcd or etcdctl: {@code KEY=value} lines without quotes, which systemd, a shell and Docker read the same
@@ -35,15 +36,22 @@ public record EtcdEnvironment(List<String> lines) {
     }
 
     private static EtcdEnvironment ofMember(ClusterView view, String state, String initialCluster, String token) {
-        return new EtcdEnvironment(List.of(
+        Stream<String> cluster = Stream.of(
+                "ETCD_INITIAL_CLUSTER_STATE=" + state,
+                "ETCD_INITIAL_CLUSTER=" + initialCluster,
+                "ETCD_INITIAL_CLUSTER_TOKEN=" + token);
+        return new EtcdEnvironment(
+                Stream.concat(identityLines(view).stream(), cluster).toList());
+    }
+
+    /** Returns the lines with this member's name and URLs, which are the same for every kind of start. */
+    static List<String> identityLines(ClusterView view) {
+        return List.of(
                 "ETCD_NAME=" + view.id(),
                 "ETCD_LISTEN_CLIENT_URLS=" + view.urls().client(view.listenAddress()),
                 "ETCD_LISTEN_PEER_URLS=" + view.urls().peer(view.listenAddress()),
                 "ETCD_ADVERTISE_CLIENT_URLS=" + view.urls().client(view.address()),
-                "ETCD_INITIAL_ADVERTISE_PEER_URLS=" + view.peerUrl(),
-                "ETCD_INITIAL_CLUSTER_STATE=" + state,
-                "ETCD_INITIAL_CLUSTER=" + initialCluster,
-                "ETCD_INITIAL_CLUSTER_TOKEN=" + token));
+                "ETCD_INITIAL_ADVERTISE_PEER_URLS=" + view.peerUrl());
     }
 
     /** The client URLs of the group's cluster, without its learners, which answer no clients, and without the dead. */

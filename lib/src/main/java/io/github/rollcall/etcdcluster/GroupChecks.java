@@ -16,6 +16,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -197,6 +198,15 @@ public final class GroupChecks implements AutoCloseable {
         new Preflight(installed, service.options().variables(), prober::databaseSize, observer.log())
                 .check(view, Decision.Verdict.JOIN);
         return Finding.ok("this node's etcd version and quota fit the cluster");
+    }
+
+    /** Adds a row for each of etcd's variables that conflicts with the output of a start, or one row if there is no conflict. */
+    public void addVariables(Checklist list) {
+        List<Finding> conflicts = EtcdVariables.conflicts(view);
+        if (conflicts.isEmpty()) {
+            list.report("etcd variables", Finding.ok("no variable conflicts with this tool's output"));
+        }
+        conflicts.forEach(conflict -> list.report("etcd variables", conflict));
     }
 
     /** Checks the space for the data. A member that has its data does not need it now, but its replacement will. */

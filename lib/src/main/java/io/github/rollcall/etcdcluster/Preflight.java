@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Refuses a start that would fail or would harm the other members. Changes nothing. Not thread-safe.
+ * Refuses a start that would fail or would harm the other members, and warns about a doubtful one. Changes nothing. Not thread-safe.
  *
  * <p>The checks of etcd's version and of the directories are skipped if there is no etcd on the PATH. They are skipped with a
  * warning if {@code etcd --version} prints no version within 5 seconds.
@@ -67,6 +67,11 @@ final class Preflight {
             }
             case UPDATE_PEER_URL, EJECT, REPLACE, LEAVE, PROMOTE, DONE, WAIT, REFUSE -> {}
         }
+    }
+
+    /** Logs the warnings of a start. {@code --check} has a row for each of them. */
+    void warn(ClusterView view, Verdict verdict) {
+        EtcdVariables.conflicts(view).forEach(log::warn);
         if (STARTS_WITHOUT_RESTORE.contains(verdict) && view.options().restore().needsStore()) {
             warnIfRestoreWouldFail();
         }

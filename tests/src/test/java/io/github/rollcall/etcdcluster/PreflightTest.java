@@ -227,8 +227,10 @@ class PreflightTest extends ClusterScene {
     }
 
     private void check(Verdict verdict) {
-        new Preflight(new InstalledEtcd(variables), variables, url -> databaseSize, new DecisionLog(A))
-                .check(view(A), verdict);
+        Preflight preflight =
+                new Preflight(new InstalledEtcd(variables), variables, url -> databaseSize, new DecisionLog(A));
+        preflight.warn(view(A), verdict);
+        preflight.check(view(A), verdict);
     }
 
     private void refused(Verdict verdict, String message) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A start: The group, both ports of every other instance, the quorum, the data directory and its free space, etcd's
- *       version and quota, {@code --output}, and what the next start would do.
+ *       version, quota and variables, {@code --output}, and what the next start would do.
  *   <li>A start with a store: Also reading the store, the backup that would be restored and its age, the restore command, and
  *       the space for a restore.
  *   <li>{@code --watch}: The group, both ports of every other instance, the local member, writing to etcd, the notices and
@@ -183,6 +183,7 @@ public final class SetUpCheck {
         list.add("etcd command", () -> new ProgramChecks(commands.environment)
                 .etcd(Finding.notChecked("there is no etcd on the PATH, which is normal if it runs in a container")));
         list.add("etcd version and quota", group, GroupChecks::compatibility);
+        list.group("etcd variables", group, (rows, found) -> found.addVariables(rows));
         if (store.isPresent() && !(restore instanceof RestoreChoice.Never)) {
             backups(list, host.aws()).restore(restore, group);
         }

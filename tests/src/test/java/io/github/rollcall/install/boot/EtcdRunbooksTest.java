@@ -146,7 +146,8 @@ class EtcdRunbooksTest extends GuideScene {
 
     private Runbook open(String heading) throws IOException {
         Runbook runbook = new Runbook("etcd-recovery.md", heading);
-        loadVariables = runbook.next("set -a") + "\n";
+        runbook.says("(#load-the-units-variables)");
+        loadVariables = new Runbook("etcd-recovery.md", "Load the unit's variables").next("set -a") + "\n";
         return runbook;
     }
 

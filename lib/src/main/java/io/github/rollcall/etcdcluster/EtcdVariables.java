@@ -1,0 +1,120 @@
+package io.github.rollcall.etcdcluster;
+
+import io.github.rollcall.check.internal.Finding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Finds the user's variables for etcd that conflict with the output of a start. A start and {@code --check} report the same
+ * warnings. Neither changes the output, because running clusters depend on it. Pure.
+ *
+ * <p>{@code ETCD_INITIAL_CLUSTER} and its state and token are never reported, because choosing them is the purpose of the tool.
+ */
+@NullMarked
+final class EtcdVariables {
+    private static final String REFERENCE = "docs/etcd-aws-cluster.md#etcds-own-variables";
+    private static final String TLS_STEPS = "docs/etcd-aws-cluster.md#turning-on-tls-in-a-running-cluster";
+
+    /** etcd ignores an empty variable, and reads the other values as false. */
+    private static final Set<String> OFF = Set.of("", "0", "f", "F", "false", "False", "FALSE");
+
+    /**
+     * One of etcd's ports.
+     *
+     * @param scheme the variable that selects the port's scheme
+     * @param urls the variables that ask for TLS if they contain an https URL
+     * @param tls the variables that have no effect on the port without TLS
+     */
+    private record Port(String name, String scheme, List<String> urls, List<String> tls) {}
+
+    private static final Port CLIENT = new Port(
+            "client",
+            "ETCD_CLIENT_SCHEME",
+            List.of("ETCD_LISTEN_CLIENT_URLS", "ETCD_ADVERTISE_CLIENT_URLS"),
+            List.of(
+                    "ETCD_CERT_FILE",
+                    "ETCD_KEY_FILE",
+                    "ETCD_TRUSTED_CA_FILE",
+                    "ETCD_CLIENT_CERT_AUTH",
+                    "ETCD_AUTO_TLS",
+                    "ETCD_CLIENT_CRL_FILE",
+                    "ETCD_CLIENT_CERT_ALLOWED_HOSTNAME"));
+
+    private static final Port PEER = new Port(
+            "peer",
+            "ETCD_PEER_SCHEME",
+            List.of("ETCD_LISTEN_PEER_URLS", "ETCD_INITIAL_ADVERTISE_PEER_URLS"),
+            List.of(
+                    "ETCD_PEER_CERT_FILE",
+                    "ETCD_PEER_KEY_FILE",
+                    "ETCD_PEER_TRUSTED_CA_FILE",
+                    "ETCD_PEER_CLIENT_CERT_AUTH",
+                    "ETCD_PEER_AUTO_TLS",
+                    "ETCD_PEER_CRL_FILE",
+                    "ETCD_PEER_CERT_ALLOWED_CN",
+                    "ETCD_PEER_CERT_ALLOWED_HOSTNAME"));
+
+    private static final List<String> DISCOVERY =
+            List.of("ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS");
+
+    private final Map<String, String> variables;
+    private final List<Finding> warnings = new ArrayList<>();
+
+    private EtcdVariables(Map<String, String> variables) {
+        this.variables = variables;
+    }
+
+    /** Returns one warning for each conflict. */
+    static List<Finding> conflicts(ClusterView view) {
+        EtcdVariables given = new EtcdVariables(view.options().variables());
+        if (!given.value("ETCD_CONFIG_FILE").isEmpty()) {
+            // etcd then ignores the user's other variables too.
+            return List.of(Finding.warning(
+                    "ETCD_CONFIG_FILE is set, so etcd will ignore this tool's output, and each node can start its own cluster",
+                    "see " + REFERENCE));
+        }
+        given.checkTls(CLIENT, view.urls().clientScheme());
+        given.checkTls(PEER, view.urls().peerScheme());
+        EtcdEnvironment.identityLines(view).forEach(given::checkReplaced);
+        DISCOVERY.forEach(given::checkDiscovery);
+        return given.warnings;
+    }
+
+    private void checkTls(Port port, String scheme) {
+        List<String> ignored = Stream.concat(
+                        port.urls().stream().filter(name -> value(name).contains("https://")),
+                        port.tls().stream().filter(name -> !OFF.contains(value(name))))
+                .toList();
+        if (scheme.equals("http") && !ignored.isEmpty()) {
+            warnings.add(Finding.warning(
+                    "with this tool's output, etcd's " + port.name() + " port is open and unencrypted, despite "
+                            + String.join(", ", ignored),
+                    "TLS needs " + port.scheme() + "=https or --" + port.name()
+                            + "-scheme https; for a running cluster, follow " + TLS_STEPS));
+        }
+    }
+
+    private void checkReplaced(String line) {
+        String name = line.substring(0, line.indexOf('='));
+        if (!value(name).isEmpty() && !line.equals(name + "=" + value(name))) {
+            warnings.add(Finding.warning(
+                    name + " has no effect, because this tool's output replaces it with " + line, "see " + REFERENCE));
+        }
+    }
+
+    private void checkDiscovery(String name) {
+        if (!value(name).isEmpty()) {
+            warnings.add(Finding.warning(
+                    name + " is set, but etcd does not start with both discovery and this tool's output",
+                    "remove " + name));
+        }
+    }
+
+    private String value(String name) {
+        return variables.getOrDefault(name, "");
+    }
+}
