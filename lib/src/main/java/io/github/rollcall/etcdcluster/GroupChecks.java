@@ -195,9 +195,10 @@ public final class GroupChecks implements AutoCloseable {
         if (view.mostUpToDateMember() == null || installed.report().version().isEmpty()) {
             return Finding.notChecked("this needs a running cluster, and the version of the etcd on the PATH");
         }
-        new Preflight(installed, service.options().variables(), prober::databaseSize, observer.log())
-                .check(view, Decision.Verdict.JOIN);
-        return Finding.ok("this node's etcd version and quota fit the cluster");
+        Preflight preflight =
+                new Preflight(installed, service.options().variables(), prober::databaseSize, observer.log());
+        preflight.check(view, Decision.Verdict.JOIN);
+        return preflight.earlyUpgrade(view).orElse(Finding.ok("this node's etcd version and quota fit the cluster"));
     }
 
     /** Adds a row for each of etcd's variables that conflicts with the output of a start, or one row if there is no conflict. */

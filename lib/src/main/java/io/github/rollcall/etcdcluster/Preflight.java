@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
+import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.NullMarked;
 final class Preflight {
     private static final String QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
     private static final long DEFAULT_QUOTA = 2L << 30;
+    private static final String UPGRADING = "docs/operating.md#upgrading-etcd";
     private static final Set<Verdict> STARTS_WITHOUT_RESTORE =
             Set.of(Verdict.NEW, Verdict.JOIN, Verdict.REJOIN, Verdict.RESTART);
 
@@ -72,9 +74,22 @@ final class Preflight {
     /** Logs the warnings of a start. {@code --check} has a row for each of them. */
     void warn(ClusterView view, Verdict verdict) {
         EtcdVariables.conflicts(view).forEach(log::warn);
-        if (STARTS_WITHOUT_RESTORE.contains(verdict) && view.options().restore().needsStore()) {
-            warnIfRestoreWouldFail();
+        if (STARTS_WITHOUT_RESTORE.contains(verdict)) {
+            earlyUpgrade(view).ifPresent(log::warn);
+            if (view.options().restore().needsStore()) {
+                warnIfRestoreWouldFail();
+            }
         }
+    }
+
+    /** Returns a warning if this node's etcd has the next minor version, and a member lacks the patch release for that upgrade. */
+    Optional<Finding> earlyUpgrade(ClusterView view) {
+        return oldestMember(view).flatMap(oldest -> oldest.missingPatch().flatMap(patch -> installedVersion()
+                .filter(version -> version.series().equals(oldest.nextSeries()))
+                .map(version -> Finding.warning(
+                        "the etcd on the PATH is " + version + ", but the cluster has a member with etcd " + oldest
+                                + ", so this upgrade can crash members",
+                        "every member needs etcd " + patch + " or later first; follow " + UPGRADING))));
     }
 
     /** Without this warning, a missing restore command would be noticed only after a total loss. */

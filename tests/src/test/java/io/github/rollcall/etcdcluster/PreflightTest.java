@@ -82,6 +82,32 @@ class PreflightTest extends ClusterScene {
         check(Verdict.RESTART);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3.5.16, 3.6.14, 3.5.26",
+        "3.5.25, 3.6.0,  3.5.26",
+        "3.6.10, 3.7.1,  3.6.11",
+        "3.5.26, 3.6.14, ",
+        "3.6.11, 3.7.1,  ",
+        "3.5.16, 3.5.30, ",
+        "3.4.23, 3.5.16, "
+    })
+    void anUpgradeWarnsIfAMemberLacksTheRequiredPatch(String member, String installed, String required)
+            throws IOException {
+        memberAt(B, new EtcdStatus(7, 2, installed, 2, 0, false), membership());
+        memberAt(C, new EtcdStatus(7, 3, member, 2, 0, false), membership());
+        install("etcd", "etcd Version: " + installed);
+
+        for (Verdict verdict : List.of(Verdict.JOIN, Verdict.REJOIN, Verdict.RESTART)) {
+            String log = InProcess.logOf(() -> check(verdict));
+            if (required == null) {
+                assertThat(log).isEmpty();
+            } else {
+                assertThat(log).contains("a member with etcd " + member, "needs etcd " + required);
+            }
+        }
+    }
+
     @Test
     void noNodeJoinsAClusterBefore34() {
         memberAt(B, new EtcdStatus(7, 2, "3.3.27", 2, 0, false), membership());

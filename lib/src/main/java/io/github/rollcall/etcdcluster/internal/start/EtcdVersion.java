@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.internal.start;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record EtcdVersion(int major, int minor, int patch) implements Comparable<EtcdVersion> {
     public static final EtcdVersion OLDEST_SUPPORTED = new EtcdVersion(3, 4, 0);
+
+    /** The first releases from which an upgrade to the next minor version is safe, according to etcd's upgrade guides. */
+    private static final List<EtcdVersion> UPGRADABLE = List.of(new EtcdVersion(3, 5, 26), new EtcdVersion(3, 6, 11));
 
     private static final Pattern NUMBERS = Pattern.compile("(?<![\\d.])(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4})");
     private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
@@ -35,6 +39,13 @@ public record EtcdVersion(int major, int minor, int patch) implements Comparable
 
     public EtcdVersion nextSeries() {
         return new EtcdVersion(major, minor + 1, 0);
+    }
+
+    /** Returns the release that this member needs before a member with the next minor version starts, if it is older than that. */
+    public Optional<EtcdVersion> missingPatch() {
+        return UPGRADABLE.stream()
+                .filter(required -> required.series().equals(series()) && isBefore(required))
+                .findFirst();
     }
 
     /** Returns the minor version as it is usually written, such as {@code 3.5}. */
