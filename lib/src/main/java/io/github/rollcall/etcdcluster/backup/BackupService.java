@@ -92,6 +92,14 @@ public final class BackupService {
         return new BackupService(snapshots, store, retention.forOneRun(), groups);
     }
 
+    /**
+     * Returns a service for the backups before a termination, which need only the space that they use. All other backups leave a
+     * reserve on the disk, because it may be the disk of a member that keeps running.
+     */
+    public BackupService beforeTermination() {
+        return new BackupService(snapshots.withoutReserve(), store, retention, groups);
+    }
+
     /** Returns the store that receives the backups. */
     public BackupStore store() {
         return store;

@@ -40,10 +40,21 @@ class SnapshotTaker {
 
     private final EtcdOptions etcd;
     private final Path directory;
+    private final long reserve;
 
     SnapshotTaker(EtcdOptions etcd, Path directory) {
+        this(etcd, directory, SpaceNeeded.RESERVE);
+    }
+
+    private SnapshotTaker(EtcdOptions etcd, Path directory, long reserve) {
         this.etcd = etcd;
         this.directory = directory;
+        this.reserve = reserve;
+    }
+
+    /** Returns a taker that may use all free space of the directory. */
+    SnapshotTaker withoutReserve() {
+        return new SnapshotTaker(etcd, directory, 0);
     }
 
     /** Takes the snapshot from the first of the members that can provide one. */
@@ -170,15 +181,15 @@ class SnapshotTaker {
             throw new RollcallException(ExitCode.CONFIG, "--backup-temp-dir " + directory + " is not a directory");
         }
         long free = Files.getFileStore(directory).getUsableSpace();
-        if (free < SpaceNeeded.forCopy(size)) {
+        if (free < size + reserve) {
             throw new RollcallException(
                     ExitCode.CONFIG,
-                    "%s has %s free, but the snapshot needs %s plus a reserve of %s; free some space or set --backup-temp-dir"
+                    "%s has %s free, but the snapshot needs %s%s; free some space or set --backup-temp-dir"
                             .formatted(
                                     directory,
                                     Sizes.format(free),
                                     Sizes.format(size),
-                                    Sizes.format(SpaceNeeded.RESERVE)));
+                                    reserve == 0 ? "" : " plus a reserve of " + Sizes.format(reserve)));
         }
     }
 }

@@ -96,7 +96,16 @@ final class MemberCare implements MembershipLoop.Actions {
 
     @Override
     public Saved backUp() {
-        return backups.map(service -> saving.result(() -> save(service)).orElse(Saved.FAILED))
+        return backUpWith(backups.map(BackupService::beforeTermination));
+    }
+
+    @Override
+    public Saved backUpAndStay() {
+        return backUpWith(backups);
+    }
+
+    private Saved backUpWith(Optional<BackupService> chosen) {
+        return chosen.map(service -> saving.result(() -> save(service)).orElse(Saved.FAILED))
                 .orElse(Saved.UNVERIFIED);
     }
 

@@ -28,6 +28,9 @@ final class MembershipLoop {
 
     /** The membership changes and backups. None of them throws an exception for a failed request. */
     interface Actions extends TerminationPlan.Actions {
+        /** Takes a backup of a member that keeps running, and therefore leaves a reserve on its disk. */
+        TerminationPlan.Saved backUpAndStay();
+
         /** Removes the members whose instances are gone. */
         void removeGoneMembers();
 
@@ -130,7 +133,7 @@ final class MembershipLoop {
 
     /** Takes a backup, and returns the time of the next attempt if it failed. */
     private OptionalLong backUp() {
-        return care.backUp() == TerminationPlan.Saved.FAILED
+        return care.backUpAndStay() == TerminationPlan.Saved.FAILED
                 ? OptionalLong.of(time.nanoTime() + BACKUP_RETRY.toNanos())
                 : OptionalLong.empty();
     }

@@ -73,6 +73,7 @@ final class TerminationPlan {
     interface Actions {
         Attempt leave();
 
+        /** Takes a backup before the termination, which may use all free disk space. */
         Saved backUp();
 
         /** Returns true only if Auto Scaling confirms a desired capacity of zero. */

@@ -24,7 +24,7 @@ class MembershipLoopTest {
         assertThat(node.loop.step()).isEqualTo(Duration.ofMillis(500));
         assertThat(node.progress).isEqualTo(Progress.IN_SERVICE);
         assertThat(node.loop.isStaying()).isTrue();
-        assertThat(node.calls).doesNotContain("leave", "backUp");
+        assertThat(node.calls).doesNotContain("leave", "backUp", "backUpAndStay");
     }
 
     @Test
@@ -48,11 +48,11 @@ class MembershipLoopTest {
             node.presence = new Presence.Absent(Reason.SCALE_IN, "standby", null);
             node.run(30);
             assertThat(node.loop.isStaying()).isTrue();
-            assertThat(node.callsOf("backUp")).isEqualTo(notices);
+            assertThat(node.callsOf("backUpAndStay")).isEqualTo(notices);
             node.presence = Presence.PRESENT;
             node.run(1);
         }
-        assertThat(node.calls).doesNotContain("leave", "OUT");
+        assertThat(node.calls).doesNotContain("leave", "backUp", "OUT");
     }
 
     @Test
@@ -60,15 +60,15 @@ class MembershipLoopTest {
         node.saved = TerminationPlan.Saved.FAILED;
         node.presence = new Presence.Absent(Reason.SCALE_IN, "standby", null);
         node.run(60);
-        assertThat(node.callsOf("backUp")).isOne();
+        assertThat(node.callsOf("backUpAndStay")).isOne();
         node.run(1);
-        assertThat(node.callsOf("backUp")).isEqualTo(2);
+        assertThat(node.callsOf("backUpAndStay")).isEqualTo(2);
 
         // Only a success clears the failure from the status page and the metrics.
         node.presence = Presence.PRESENT;
         node.saved = TerminationPlan.Saved.DONE;
         node.run(600);
-        assertThat(node.callsOf("backUp")).isEqualTo(3);
+        assertThat(node.callsOf("backUpAndStay")).isEqualTo(3);
     }
 
     @Test

@@ -146,9 +146,9 @@ class MembershipSimulationTest {
 
         private void afterCall(String call) {
             hasLeft |= call.equals("leave") && node.own == NOT_A_MEMBER;
-            if (call.equals("backUp")) {
+            if (call.startsWith("backUp")) {
                 check(!isReleased, "the backup is not repeated after the release");
-                isBackedUpInThisStep = true;
+                isBackedUpInThisStep |= call.equals("backUp");
             }
             if (node.progress == Progress.OUT && !isReleased) {
                 isReleased = true;

@@ -160,6 +160,13 @@ final class SimulatedNode implements MembershipLoop.Actions {
     }
 
     @Override
+    public Saved backUpAndStay() {
+        Saved result = saved;
+        called("backUpAndStay");
+        return result;
+    }
+
+    @Override
     public boolean isScaledToZero() {
         called("isScaledToZero");
         return isScaledToZero;

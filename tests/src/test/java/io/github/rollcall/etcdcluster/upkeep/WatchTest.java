@@ -15,6 +15,7 @@ import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.SmallDisk;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -128,6 +129,25 @@ class WatchTest {
         eventually(all -> old.hooks.completions().contains("leave CONTINUE")
                 && next.hooks.completions().contains("join CONTINUE"));
         assertThat(lab.members()).extracting(EtcdMember::name).containsExactly(replacement.id);
+    }
+
+    @Test
+    void onlyABackupBeforeATerminationMayUseTheReserve() {
+        EtcdLab lab = lab(1);
+        lab.write("the-last-write");
+        Path small = folder.resolve("small");
+        servers.add(new SmallDisk(small, "100m"));
+        Watcher last = watch(lab, lab.nodes().get(0)).start(store, "--backup-temp-dir=" + small);
+        last.run.says("plus a reserve of");
+
+        last.metadata.spotNotice("stop", Instant.now().plusSeconds(120));
+        last.run.says("the member stays in the cluster");
+        eventually(all -> last.metric("rollcall_etcd_task_failing{task=\"final-backup\"}") == 1);
+        assertThat(keys()).isEmpty();
+
+        last.metadata.spotNotice("terminate", Instant.now().plusSeconds(40));
+        last.run.says("releasing the instance without removing its member");
+        assertThat(newestBackup()).contains("the-last-write");
     }
 
     @Test
