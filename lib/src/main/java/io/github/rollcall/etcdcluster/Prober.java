@@ -6,6 +6,7 @@ import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.EtcdStatus;
 import io.github.rollcall.etcd.EtcdUrls;
+import io.github.rollcall.etcd.internal.ErrorTexts;
 import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
@@ -164,8 +165,7 @@ class Prober implements AutoCloseable {
 
     private static Port failed(EtcdStatus status, RollcallException failure) {
         // Without a leader, a login times out or fails with "no leader". Neither makes the member unreadable.
-        boolean isUnanswered =
-                EtcdConnection.hasTimedOut(failure) || failure.problem().endsWith("etcdserver: no leader");
+        boolean isUnanswered = EtcdConnection.hasTimedOut(failure) || ErrorTexts.isNoLeader(failure);
         return new Port(PortState.OPEN, status, null, null, isUnanswered ? null : failure);
     }
 

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.internal.start;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.github.rollcall.etcd.internal.ErrorTexts;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -131,7 +132,7 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
                         range.has("count") ? range.get("count").getAsLong() : 0));
             }
             // A backup keeps its authentication. The metrics have both numbers and need no password.
-            return reply.text().contains("user name is empty") ? fromMetrics(client, data) : Optional.empty();
+            return ErrorTexts.needsUser(reply.text()) ? fromMetrics(client, data) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
         }
