@@ -49,6 +49,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 
 @Command(
         name = "etcd-aws-cluster",
+        resourceBundle = "io.github.rollcall.etcdcluster.help",
         header = "Runs an etcd cluster in an Auto Scaling group: creates, joins, backs up and restores it.",
         description = {
             "",
