@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
@@ -77,14 +78,14 @@ final class BootstrapRules {
         EtcdMembership cluster = founders.get(0).list();
         if (founders.stream().anyMatch(founder -> founder.clusterId() != cluster.clusterId())) {
             return new Refuse("founders have started with different member lists: " + view.findings()
-                    + "; none has accepted a write, so empty all their data directories and start again");
+                    + "; none has accepted a write, so follow " + Runbooks.FOUND_AGAIN);
         }
         String who = founders.stream().map(ProbeResult::who).collect(Collectors.joining(", "));
         String list = view.followedList();
         if (list == null) {
             return new Wait("the founders of a new cluster are waiting for a quorum, and this node is not a founder."
                     + " The founders are " + view.missing(cluster) + ". If too many of them are permanently gone to"
-                    + " reach a quorum, empty the data directory on " + who + " and restart it, or terminate it");
+                    + " reach a quorum, follow " + Runbooks.FOUND_AGAIN + " on " + who);
         }
         if (!(view.origin() instanceof Origin.Blocked) && !view.named(cluster).isFounding(view.foundingToken())) {
             return new Wait(who + " started a cluster with another token or backup than this node would use ("
@@ -134,7 +135,8 @@ final class BootstrapRules {
                 witness.who() + " has not reported that it has no data (" + kind + ")",
                 "it may be a member that has the cluster's data. Start etcd-aws-cluster on it, and check that the"
                         + " security group allows ports " + view.urls().clientPort() + " and "
-                        + view.urls().peerPort() + ". Terminate the instance only if it has no data");
+                        + view.urls().peerPort() + ". Terminate the instance only if it has no data; see "
+                        + Runbooks.TROUBLESHOOTING);
     }
 
     private Optional<Decision> disagreement(Witness witness, String list) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.MemberDatabase;
 import io.github.rollcall.tool.ExitCode;
@@ -117,8 +118,8 @@ record DataDirectory(
             throw new RollcallException(
                     ExitCode.DATA,
                     db + " belongs to a member, but there is no write-ahead log in " + wal
-                            + "; mount its disk, or set --wal-dir as for etcd. If the log is lost, move " + dataDir
-                            + " away to join as a new member",
+                            + "; mount its disk, or set --wal-dir as for etcd. If the log is lost, follow "
+                            + Runbooks.NEW_MEMBER,
                     new NoSuchElementException());
         }
     }
@@ -150,8 +151,8 @@ record DataDirectory(
         } catch (InvalidProtocolBufferException | RuntimeException e) {
             throw new RollcallException(
                     ExitCode.DATA,
-                    file + " is damaged or is not an etcd write-ahead log. If the other members have a quorum, move "
-                            + dataDir + " away to join as a new member. Otherwise see docs/etcd-recovery.md",
+                    file + " is damaged or is not an etcd write-ahead log. If the other members have a quorum, follow "
+                            + Runbooks.NEW_MEMBER + ". Otherwise see " + Runbooks.RECOVERY,
                     e);
         }
     }

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcd.internal.Runbooks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class EtcdVariables {
-    private static final String REFERENCE = "docs/etcd-aws-cluster.md#etcds-own-variables";
-    private static final String TLS_STEPS = "docs/etcd-aws-cluster.md#turning-on-tls-in-a-running-cluster";
-
     /** etcd ignores an empty variable, and reads the other values as false. */
     private static final Set<String> OFF = Set.of("", "0", "f", "F", "false", "False", "FALSE");
 
@@ -75,7 +73,7 @@ final class EtcdVariables {
             // etcd then ignores the user's other variables too.
             return List.of(Finding.warning(
                     "ETCD_CONFIG_FILE is set, so etcd will ignore this tool's output, and each node can start its own cluster",
-                    "see " + REFERENCE));
+                    "see " + Runbooks.VARIABLES));
         }
         given.checkTls(CLIENT, view.urls().clientScheme());
         given.checkTls(PEER, view.urls().peerScheme());
@@ -94,7 +92,7 @@ final class EtcdVariables {
                     "with this tool's output, etcd's " + port.name() + " port is open and unencrypted, despite "
                             + String.join(", ", ignored),
                     "TLS needs " + port.scheme() + "=https or --" + port.name()
-                            + "-scheme https; for a running cluster, follow " + TLS_STEPS));
+                            + "-scheme https; for a running cluster, follow " + Runbooks.TLS));
         }
     }
 
@@ -102,7 +100,8 @@ final class EtcdVariables {
         String name = line.substring(0, line.indexOf('='));
         if (!value(name).isEmpty() && !line.equals(name + "=" + value(name))) {
             warnings.add(Finding.warning(
-                    name + " has no effect, because this tool's output replaces it with " + line, "see " + REFERENCE));
+                    name + " has no effect, because this tool's output replaces it with " + line,
+                    "see " + Runbooks.VARIABLES));
         }
     }
 

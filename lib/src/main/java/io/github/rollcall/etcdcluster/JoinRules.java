@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Refuse;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class JoinRules {
     static final String LOST_QUORUM_ADVICE =
-            "Do not terminate the remaining members. If the missing members are permanently gone, follow \"Recover from a lost quorum\" in docs/etcd-recovery.md";
+            "Do not terminate the remaining members. If the missing members are permanently gone, follow "
+                    + Runbooks.LOST_QUORUM;
 
     private final ClusterView view;
     private final EtcdMembership cluster;
@@ -56,7 +58,8 @@ final class JoinRules {
         if (!urls.isEmpty() && urls.stream().noneMatch(url -> url.startsWith(scheme))) {
             String theirs = URI.create(urls.get(0)).getScheme();
             return new Refuse("the members' peer URLs use " + theirs + ", but this node's would be " + view.peerUrl()
-                    + "; use --peer-scheme " + theirs + " on every node");
+                    + "; use --peer-scheme " + theirs + " on every node. To change the scheme of the cluster, follow "
+                    + Runbooks.TLS);
         }
         return me == null ? notListed() : replace(me);
     }
@@ -70,8 +73,8 @@ final class JoinRules {
                 "the cluster lists this node at " + me.peerUrls().get(0) + ", but that member's data is missing";
         if (me.hasStarted() && !me.name().equals(view.id())) {
             // The member was not started with this tool's parameters, so its data may be in another directory.
-            return new Refuse(reason + "; set --data-dir to the directory that etcd uses. If the disk is lost, run"
-                    + " etcd-aws-cluster --leave and start again");
+            return new Refuse(reason + "; set --data-dir to the directory that etcd uses. If the disk is lost, follow "
+                    + Runbooks.EXISTING_DATA);
         }
         if (!view.canSpare(cluster, me)) {
             return new Wait(reason + "; it cannot be replaced because the remaining members would not have a quorum;"

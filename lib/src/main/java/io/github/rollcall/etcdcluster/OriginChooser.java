@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
@@ -152,7 +153,8 @@ final class OriginChooser {
                 new Decision.Refuse(
                         "no instance has data, but " + store.url() + " has backups; " + describeLatest(resolver)
                                 + ". On every node, use either --restore latest (or --restore KEY) to restore a backup, or --restore"
-                                + " never to found an empty cluster"));
+                                + " never to found an empty cluster. Remove --restore KEY or never when the cluster is healthy; see "
+                                + Runbooks.TOTAL_LOSS));
     }
 
     private static String describeLatest(BackupResolver resolver) {
@@ -171,7 +173,8 @@ final class OriginChooser {
             log.warn(
                     "no backup found",
                     where + ", but it holds other objects, such as " + String.join(", ", listed.otherObjects())
-                            + "; check the backup URL. To restore a snapshot with another name, use --restore KEY");
+                            + "; check the backup URL. To restore a snapshot with another name, follow "
+                            + Runbooks.TOTAL_LOSS);
         }
     }
 
@@ -198,8 +201,8 @@ final class OriginChooser {
                     "has found a member of the old cluster outside the group",
                     new Decision.Wait(
                             "nothing is restored, because the member " + survivor.get() + " outside this group; a"
-                                    + " restore would create a second cluster. Attach that instance to the group, or, if its data is"
-                                    + " obsolete, stop or terminate the instance"
+                                    + " restore would create a second cluster. That member may have newer data than the backup; follow "
+                                    + Runbooks.FAILED_RESTORE
                                     + (isCopy
                                                     || source.group()
                                                             .mayBe(surroundings

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.NullMarked;
 final class Preflight {
     private static final String QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
     private static final long DEFAULT_QUOTA = 2L << 30;
-    private static final String UPGRADING = "docs/operating.md#upgrading-etcd";
+    private static final String RAISE_QUOTA =
+            "Raise the quota on this node and in the user data; see " + Runbooks.CHANGE_SETTING;
     private static final Set<Verdict> STARTS_WITHOUT_RESTORE =
             Set.of(Verdict.NEW, Verdict.JOIN, Verdict.REJOIN, Verdict.RESTART);
 
@@ -89,7 +91,7 @@ final class Preflight {
                 .map(version -> Finding.warning(
                         "the etcd on the PATH is " + version + ", but the cluster has a member with etcd " + oldest
                                 + ", so this upgrade can crash members",
-                        "every member needs etcd " + patch + " or later first; follow " + UPGRADING))));
+                        "every member needs etcd " + patch + " or later first; follow " + Runbooks.UPGRADE))));
     }
 
     /** Without this warning, a missing restore command would be noticed only after a total loss. */
@@ -129,7 +131,8 @@ final class Preflight {
     private void checkSupported() {
         Optional<EtcdVersion> version = installedVersion();
         if (version.isPresent() && version.get().isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
-            throw refusal("the etcd on the PATH is " + version.get() + "; install etcd 3.4 or later");
+            throw refusal("the etcd on the PATH is " + version.get()
+                    + "; install etcd 3.4 or later, also in the user data or the image");
         }
     }
 
@@ -147,7 +150,8 @@ final class Preflight {
     private void checkNotOlderThanCluster(ClusterView view) {
         oldestMember(view).ifPresent(oldest -> {
             if (oldest.isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
-                throw refusal("the cluster has a member with etcd " + oldest + "; upgrade it to 3.4 or later");
+                throw refusal("the cluster has a member with etcd " + oldest
+                        + "; upgrade it to 3.4 or later, one minor version at a time");
             }
             Optional<EtcdVersion> version = installedVersion();
             if (version.isPresent() && version.get().isBefore(oldest.series())) {
@@ -164,12 +168,12 @@ final class Preflight {
         long quota = quota();
         if (quota > 0 && quota < size) {
             throw refusal(QUOTA + " is " + quota + ", but " + data + " has " + size + " bytes; this member would make"
-                    + " the whole cluster read-only. Raise the quota on this node");
+                    + " the whole cluster read-only. " + RAISE_QUOTA);
         }
         if (quota == 0 && DEFAULT_QUOTA < size) {
             if (!variables.getOrDefault(QUOTA, "").isEmpty()) {
                 throw refusal(QUOTA + " is 0, which means 2 GiB, but " + data + " has " + size + " bytes; this member"
-                        + " would make the whole cluster read-only. Raise the quota on this node");
+                        + " would make the whole cluster read-only. " + RAISE_QUOTA);
             }
             // etcd may get its quota from a flag or a configuration file, which this tool cannot see.
             log.warn(
@@ -199,7 +203,8 @@ final class Preflight {
     private static RollcallException mismatch(EtcdVersion installed, EtcdVersion oldest, String consequence) {
         return refusal("the etcd on the PATH is " + installed + ", and the cluster has a member with etcd "
                 + oldest.seriesName() + ": " + consequence + "; install etcd " + oldest.seriesName() + ", or "
-                + oldest.nextSeries().seriesName() + " to upgrade");
+                + oldest.nextSeries().seriesName() + " to upgrade, also in the user data or the image; see "
+                + Runbooks.UPGRADE);
     }
 
     private static RollcallException refusal(String sentence) {

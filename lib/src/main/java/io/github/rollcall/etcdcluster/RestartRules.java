@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Refuse;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The {@link StartRules} for a node whose data directory holds a member's data. The data is classified first. Pure. */
 @NullMarked
 final class RestartRules {
-    private static final String REMOVE_COPY = "; move the directory away and start again";
+    private static final String REMOVE_COPY = ". To start without that data, follow " + Runbooks.NEW_MEMBER;
 
     /** Whose data is in this node's data directory. */
     private enum Ownership {
@@ -61,15 +62,16 @@ final class RestartRules {
             case OWNER_MAY_RUN ->
                 new Wait(belongsToAnother() + "that member may be running: its address accepts connections");
             case OWNER_MAY_RETURN ->
-                new Wait(belongsToAnother() + "that instance is not known to be terminated. If this is a copy, move it"
-                        + " away and start again. If the disk was moved here, " + startManually(requireNonNull(owner)));
+                new Wait(belongsToAnother() + "that instance is not known to be terminated. If this is a copy, follow "
+                        + Runbooks.NEW_MEMBER + ". If the disk was moved here, "
+                        + startManually(requireNonNull(owner)));
             case CLAIMED_BY_ANOTHER ->
                 new Wait(belongsToAnother()
                         + view.instanceListedFor(requireNonNull(owner)).id()
                         + " may be about to start with a copy of it");
             case REMOVED ->
                 new Refuse("this member (" + Long.toHexString(data.memberId()) + ") was removed from the cluster while"
-                        + " it was stopped; to join as a new member, move its data directory away and start again");
+                        + " it was stopped; to join as a new member, follow " + Runbooks.NEW_MEMBER);
             case FOREIGN -> foreign(view.mostUpToDateMember());
         };
     }
@@ -142,7 +144,8 @@ final class RestartRules {
     private Decision foreign(ProbeResult serving) {
         return new Refuse("the data directory belongs to cluster " + Long.toHexString(data.clusterId()) + ", but "
                 + serving.who() + " is a member of cluster " + Long.toHexString(serving.clusterId())
-                + "; determine which cluster is correct, and move this directory away if its data is obsolete");
+                + "; determine which cluster is correct. If the data on this node is obsolete, follow "
+                + Runbooks.NEW_MEMBER);
     }
 
     private String belongsToAnother() {
@@ -150,8 +153,7 @@ final class RestartRules {
     }
 
     private String startManually(EtcdMember me) {
-        return "start etcd manually on this data, then run etcdctl member update " + me.hexId() + " --peer-urls="
-                + view.peerUrl();
+        return "follow " + Runbooks.MOVED_DISK + " with the ID " + me.hexId() + " and the URL " + view.peerUrl();
     }
 
     private boolean ownClusterHasQuorum() {

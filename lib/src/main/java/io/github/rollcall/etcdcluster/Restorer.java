@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
@@ -183,7 +184,8 @@ final class Restorer implements AutoCloseable {
         return new RollcallException(
                 ExitCode.DATA,
                 problem + ". Nothing was restored. To restore an older backup, choose one with --list-backups and use"
-                        + " --restore KEY on every node",
+                        + " --restore KEY on every node. Remove that option when the cluster is healthy; see "
+                        + Runbooks.TOTAL_LOSS,
                 cause);
     }
 
@@ -216,10 +218,7 @@ final class Restorer implements AutoCloseable {
     }
 
     private static String remedy(String alarm) {
-        return alarm.equals("NOSPACE")
-                ? "free space with etcdctl compact and etcdctl defrag, or raise ETCD_QUOTA_BACKEND_BYTES, and then run"
-                        + " etcdctl alarm disarm"
-                : "check the data and run etcdctl alarm disarm";
+        return "follow " + (alarm.equals("NOSPACE") ? Runbooks.FREE_SPACE : Runbooks.RESTORED_ALARM);
     }
 
     /** Returns the time that successful calls of {@link #stage} have taken. */

@@ -1,12 +1,14 @@
 package io.github.rollcall.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +28,7 @@ class EtcdRecoveryPageTest {
             long oldCluster = lab.membership().clusterId();
             List<Node> replacements = List.of(lab.replace(members.get(1)), lab.replace(members.get(2)));
             List<ToolRun> waiting = replacements.stream()
-                    .<ToolRun>map(node -> node.begin("--wait", "3m").says("Recover from a lost quorum"))
+                    .<ToolRun>map(node -> node.begin("--wait", "3m").says("#recover-from-a-lost-quorum"))
                     .toList();
             survivor.stop();
 
@@ -51,5 +53,44 @@ class EtcdRecoveryPageTest {
                     .isGreaterThan(revision + bump);
             assertThat(survivor.dataDir.toFile().list()).containsExactlyInAnyOrder("member", "member.old");
         }
+    }
+
+    @Test
+    void aCorruptMemberIsReplacedAndTheClusterAcceptsWritesAgain() throws Exception {
+        try (EtcdLab lab = EtcdLab.cluster(3)) {
+            Node stays = lab.nodes().get(0);
+            Node corrupt = lab.nodes().get(2);
+            lab.write("/kept");
+            String id = Long.toUnsignedString(corrupt.status().memberId());
+            corrupt.raiseAlarm("CORRUPT");
+
+            assertThat(step(stays, "etcdctl alarm list")).contains(id, "CORRUPT");
+            assertThat(step(stays, "etcdctl member list -w fields")).containsSubsequence(id, corrupt.id);
+            assertThat(step(stays, "etcdctl endpoint status --cluster -w table"))
+                    .contains(stays.clientUrl(), "true");
+            Node replacement = lab.replace(corrupt);
+            await().untilAsserted(() -> step(stays, "etcdctl alarm disarm"));
+            assertThat(replacement.start("--wait", "80s").exit()).isZero();
+
+            lab.awaitMembers(lab.nodes());
+            await().untilAsserted(() -> step(stays, "etcdctl endpoint health --cluster"));
+            lab.awaitQuorum();
+            assertThat(replacement.etcd().get("/kept")).isPresent();
+        }
+    }
+
+    /** Runs a command of the section "Replace a member" on a node, and returns its output. */
+    private static String step(Node node, String command) throws IOException {
+        String section = Page.named("etcd-recovery.md")
+                .text()
+                .split("# Replace a member\n", 2)[1]
+                .split("\n#", 2)[0];
+        assertThat(section).contains("`" + command + "`");
+        ToolRun run = ToolRunner.command("sh", "-c", command)
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .env("ETCDCTL_ENDPOINTS", node.clientUrl())
+                .run();
+        assertThat(run.exit()).as("%s", run).isZero();
+        return run.out();
     }
 }

@@ -217,7 +217,7 @@ class BootstrapRulesTest extends ClusterScene {
         waits("this node is not a founder. The founders are " + B + " (bootstrapping), " + C
                 + " (its instance is gone), " + D
                 + " (its instance is gone)");
-        waits("empty the data directory on " + B + " and restart it, or terminate it");
+        waits("follow docs/etcd-recovery.md#found-a-cluster-again on " + B);
     }
 
     @Test

@@ -77,7 +77,8 @@ class DataDirectoryTest extends ClusterScene {
                 .isInstanceOfSatisfying(
                         RollcallException.class, f -> assertThat(f.exit()).isEqualTo(ExitCode.DATA))
                 .hasMessageContaining("0.wal is damaged or is not an etcd write-ahead log")
-                .hasMessageContaining("move " + folder + " away to join as a new member")
+                .hasMessageContaining(
+                        "If the other members have a quorum, follow docs/etcd-recovery.md#join-as-a-new-member")
                 .hasMessageContaining("docs/etcd-recovery.md");
     }
 }

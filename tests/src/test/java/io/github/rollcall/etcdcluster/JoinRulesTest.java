@@ -47,8 +47,8 @@ class JoinRulesTest extends ClusterScene {
         othersServe(started(1, "etcd-1", url(A)));
 
         refuses(
-                "that member's data is missing; set --data-dir to the directory that etcd uses. If the disk is lost, run"
-                        + " etcd-aws-cluster --leave");
+                "that member's data is missing; set --data-dir to the directory that etcd uses. If the disk is lost, follow"
+                        + " docs/etcd-aws-cluster.md#existing-data");
     }
 
     // --- the dead, and those who only may be

@@ -32,7 +32,7 @@ class RestartRulesTest extends ClusterScene {
         members(started(2, B), started(3, C));
         servingAt(C, 3);
 
-        waits("If the disk was moved here, start etcd manually on this data");
+        waits("If the disk was moved here, follow docs/etcd-recovery.md#start-a-member-with-a-moved-disk");
 
         portsOf(B, PortState.OPEN, PortState.OPEN);
         waits("that member may be running");
@@ -66,7 +66,8 @@ class RestartRulesTest extends ClusterScene {
         asked.add(D);
         othersServe(started(4, D));
 
-        refuses("is on the root disk, so it was copied with an image; move the directory away");
+        refuses(
+                "is on the root disk, so it was copied with an image. To start without that data, follow docs/etcd-recovery.md#join-as-a-new-member");
     }
 
     @Test
@@ -149,7 +150,7 @@ class RestartRulesTest extends ClusterScene {
         notListeningAt(A);
         members(started(1, A, OLD), started(2, B), started(4, D));
         leaderlessAt(B, 2);
-        waits("start etcd manually on this data, then run etcdctl member update 1 --peer-urls=" + url(A));
+        waits("#start-a-member-with-a-moved-disk with the ID 1 and the URL " + url(A));
     }
 
     @Test

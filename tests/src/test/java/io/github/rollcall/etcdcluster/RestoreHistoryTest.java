@@ -153,7 +153,7 @@ class RestoreHistoryTest {
             Run again = staging.tool(next, "--restore", lab.url(key), "--wait", "0s")
                     .run();
             assertExit(again, 75, node.id + " (");
-            assertThat(again.err()).contains("stop or terminate the instance");
+            assertThat(again.err()).contains("would create a second cluster", "#if-a-restore-fails");
         }
     }
 
@@ -230,7 +230,7 @@ class RestoreHistoryTest {
         assertExit(lab.tool(node, "--restore", "notes.txt").run(), 65, "etcdctl snapshot save");
         Run run = lab.start(List.of(node), "--restore", "import/old cluster.db").get(0);
 
-        assertThat(run.err()).contains("NOSPACE", "etcdctl alarm disarm");
+        assertThat(run.err()).contains("NOSPACE", "#free-space-in-a-full-database");
         lab.assertEveryMemberHas("/data/a");
     }
 

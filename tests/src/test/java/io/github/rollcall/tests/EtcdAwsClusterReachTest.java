@@ -128,8 +128,7 @@ class EtcdAwsClusterReachTest {
         assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
         assertThat(refused.err())
                 .contains("lists this member at " + old.peerUrl() + ", but it is now at " + moved.peerUrl())
-                .contains("etcdctl member update")
-                .contains("start etcd manually");
+                .contains("#start-a-member-with-a-moved-disk", "the URL " + moved.peerUrl());
 
         startByHand(moved);
         Node joiner = lab.scale(2).get(0);
@@ -162,7 +161,7 @@ class EtcdAwsClusterReachTest {
         Node without = lab.replace(old.get(2));
         Run refused = second.start("--wait", "1s");
         assertThat(refused.exit()).as("%s", refused).isEqualTo(75);
-        assertThat(refused.err()).contains("start etcd manually on this data").doesNotContain("move it away");
+        assertThat(refused.err()).contains("#start-a-member-with-a-moved-disk").doesNotContain("#join-as-a-new-member");
         startByHand(second);
         Run corrected = second.tool().run();
         assertThat(corrected.exit()).as("%s", corrected).isZero();

@@ -103,7 +103,7 @@ class EtcdAwsClusterTest {
 
         Run waiting = replacements.get(0).start("--wait", "5s");
         assertThat(waiting.exit()).as("%s", waiting).isEqualTo(75);
-        assertThat(waiting.err()).contains("Recover from a lost quorum");
+        assertThat(waiting.err()).contains("#recover-from-a-lost-quorum");
 
         survivor.kill();
         assertThat(survivor.begin().exit()).isZero();

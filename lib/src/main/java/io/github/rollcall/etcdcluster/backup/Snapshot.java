@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.backup;
 
 import io.github.rollcall.aws.internal.s3.FileRange;
 import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
@@ -87,7 +88,9 @@ public final class Snapshot implements AutoCloseable {
             throw new RollcallException(
                     ExitCode.DATA,
                     "the database of member " + Long.toHexString(origin.memberId()) + " is damaged and was not"
-                            + " uploaded: " + e.getMessage() + "; replace this member");
+                            + " uploaded: " + e.getMessage()
+                            + "; if the other members have a quorum, replace this member as in "
+                            + Runbooks.REPLACE_MEMBER);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;

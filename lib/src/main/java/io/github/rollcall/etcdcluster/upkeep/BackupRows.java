@@ -107,7 +107,8 @@ final class BackupRows {
             list.report(
                     "restore",
                     Finding.warning(
-                            "after a total loss, the group would wait for an operator", "add --restore latest"));
+                            "after a total loss, the group would wait for an operator",
+                            "add --restore latest, also in the user data"));
             return;
         }
         list.add("restore command", backup.optional(), found -> programs.restoreCommand(found.flatMap(any -> any)));

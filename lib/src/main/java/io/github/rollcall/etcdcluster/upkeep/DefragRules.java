@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.etcd.EtcdMaintenance.Report;
+import io.github.rollcall.etcd.internal.Runbooks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ final class DefragRules {
         for (Report member : healthy) {
             if (!isSafe(member.version())) {
                 return Optional.of("defragmentation can corrupt data in etcd " + member.version()
-                        + "; upgrade to at least 3.4.38, 3.5.23 or 3.6.5");
+                        + "; upgrade to at least 3.4.38, 3.5.23 or 3.6.5, as in " + Runbooks.UPGRADE);
             }
         }
         if (members < MIN_MEMBERS) {

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Health;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
 import io.github.rollcall.process.Monitoring;
@@ -36,7 +37,10 @@ final class HealthLoop {
         }
         for (String alarm : alarms(health)) {
             if (previous.filter(last -> alarms(last).contains(alarm)).isEmpty()) {
-                log.error("etcd has raised an alarm and rejects writes", "alarm", alarm);
+                log.error(
+                        "etcd has raised an alarm and rejects writes; follow " + Runbooks.forAlarm(alarm),
+                        "alarm",
+                        alarm);
             }
         }
         previous = Optional.of(health);

@@ -167,7 +167,9 @@ public final class SetUpCheck {
                                 BackupRows.nameOf(group),
                                 watch.backupEvery.multipliedBy(2).plusMinutes(1));
             } else {
-                list.report("store", Finding.warning("no backups would be taken", "set ROLLCALL_BACKUP_URL"));
+                list.report(
+                        "store",
+                        Finding.warning("no backups would be taken", "set ROLLCALL_BACKUP_URL, also in the user data"));
             }
         });
     }

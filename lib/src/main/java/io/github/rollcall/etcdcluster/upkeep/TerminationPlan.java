@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.MemberUpkeep.Quorum;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Log;
@@ -151,8 +152,7 @@ final class TerminationPlan {
                     "the cluster has no quorum, and this instance may have the last copy of its data; holding the termination until "
                             + start.plus(timeout).truncatedTo(ChronoUnit.SECONDS)
                             + ". Start the members that are only stopped. If a majority"
-                            + " is permanently gone, follow \"Recover from a lost quorum\" in docs/etcd-recovery.md before that time: stop"
-                            + " etcd, restore member/snap/db as a cluster of one member, and start etcd. The replacements then join");
+                            + " is permanently gone, follow " + Runbooks.LOST_QUORUM + " before that time");
         }
         return Result.HOLD;
     }

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.upkeep;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.Sizes;
 import io.github.rollcall.etcdcluster.upkeep.LocalMember.Serving;
@@ -72,7 +73,7 @@ final class WatchReport implements Monitored {
                     .forEach(alarm -> notices.add(new Notice(
                             Level.ERROR,
                             "etcd has raised the alarm " + alarm + " and rejects writes.",
-                            "Correct the cause, then run etcdctl alarm disarm.")));
+                            "Follow " + Runbooks.forAlarm(alarm) + " from its first step.")));
             subjects.add(cluster(serving));
         } else {
             subjects.add(subject("cluster", Level.WARNING, health.describe(), survey.members()));

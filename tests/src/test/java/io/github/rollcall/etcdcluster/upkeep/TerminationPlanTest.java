@@ -131,7 +131,7 @@ class TerminationPlanTest implements TerminationPlan.Actions {
                 assertThat(isReleasedAt(second)).isFalse();
             }
         });
-        assertThat(log).containsOnlyOnce("Recover from a lost quorum");
+        assertThat(log).containsOnlyOnce("#recover-from-a-lost-quorum");
         assertThat(backups == 1).isEqualTo(result.isFinished());
         assertThat(isReleasedAt(3600)).isTrue();
     }

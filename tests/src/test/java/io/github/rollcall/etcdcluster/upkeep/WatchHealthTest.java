@@ -103,7 +103,10 @@ class WatchHealthTest {
                                     "rollcall_etcd_certificate_expiry_timestamp_seconds{certificate=\"" + name + "\"}"))
                             .isBetween(now + 29 * 86_400, now + 30 * 86_400);
                 }
-                assertThat(watcher.get("/status.json")).contains("Renew it on every node.");
+                assertThat(watcher.get("/status.json"))
+                        .contains(
+                                "Renew it on every node and for new instances",
+                                "#renew-certificates-before-they-expire");
                 assertThat(watcher.metric("rollcall_etcd_zone_holds_quorum")).isNaN();
             }
         }

@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
@@ -34,7 +35,9 @@ public record ProgramChecks(Map<String, String> variables) {
         return report.version()
                 .map(version -> version.isBefore(EtcdVersion.OLDEST_SUPPORTED)
                         ? Finding.failed(
-                                ExitCode.CONFIG, "the etcd on the PATH is " + version, "install etcd 3.4 or later")
+                                ExitCode.CONFIG,
+                                "the etcd on the PATH is " + version,
+                                "install etcd 3.4 or later, also in the user data or the image")
                         : Finding.ok("the etcd on the PATH is " + version))
                 .orElse(ifMissing);
     }
@@ -54,6 +57,6 @@ public record ProgramChecks(Map<String, String> variables) {
                 : Finding.warning(
                         found
                                 + " cannot raise the revision, so clients that watch keys must be restarted after a restore",
-                        "install etcd 3.4.27, 3.5.10 or later");
+                        "install etcd 3.4.27, 3.5.10 or later, as in " + Runbooks.UPGRADE);
     }
 }

@@ -45,7 +45,7 @@ public record RestoreCommand(String program, EtcdVersion version) {
                 .orElse("etcdutl (or etcdctl for etcd 3.4)");
         boolean isTemporary = problems.stream().anyMatch(RollcallException::isTransient);
         String reason = problems.isEmpty()
-                ? "install it"
+                ? "install it, also in the user data or the image"
                 : problems.stream().map(Throwable::getMessage).collect(Collectors.joining("; "));
         throw new RollcallException(
                 isTemporary ? ExitCode.TEMPORARY : ExitCode.CONFIG,

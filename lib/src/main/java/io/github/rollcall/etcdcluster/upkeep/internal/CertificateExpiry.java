@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.upkeep.internal;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.process.Status.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,8 @@ public sealed interface CertificateExpiry {
             return Optional.of(new Risk(
                     hasExpired ? Level.ERROR : Level.WARNING,
                     "the certificate of " + source + (hasExpired ? " expired at " : " expires at ") + end,
-                    "renew it on every node"));
+                    "renew it on every node and for new instances; follow "
+                            + (hasExpired ? Runbooks.RENEW_EXPIRED : Runbooks.RENEW)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.upkeep.internal;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
 import io.github.rollcall.process.Status.Level;
 import java.util.ArrayList;
@@ -62,17 +63,17 @@ public record QuorumOutlook(List<MemberCondition> members, Map<String, String> z
         String count = serving() + " of " + voters + " voting members are serving";
         failuresTolerated().ifPresent(tolerated -> {
             if (tolerated < 0) {
-                risks.add(
-                        new Risk(
-                                Level.ERROR,
-                                "this node sees no quorum: " + count,
-                                "start the other members, and check the security group; do not terminate an instance that has data"));
+                risks.add(new Risk(
+                        Level.ERROR,
+                        "this node sees no quorum: " + count,
+                        "start the other members, and check the security group; do not terminate an instance that has data; see "
+                                + Runbooks.RECOVERY));
             } else if (tolerated == 0) {
                 risks.add(new Risk(
                         Level.WARNING,
                         "one more failure would lose the quorum: " + count,
                         serving() < voters
-                                ? "repair or replace the members that are not serving"
+                                ? "repair the members that are not serving, or follow " + Runbooks.REPLACE_MEMBER
                                 : "run at least three members"));
             }
         });

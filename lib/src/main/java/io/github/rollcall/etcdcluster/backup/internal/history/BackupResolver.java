@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.backup.internal.history;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester.GroupState;
 import io.github.rollcall.tool.ExitCode;
@@ -44,8 +45,8 @@ public final class BackupResolver {
     public static final String LATEST = "latest";
 
     private static final String PASS_KEY =
-            "pass its key instead of latest. For a restore, every node needs the same --restore KEY;"
-                    + " with etcd-in-group.service, set it in ROLLCALL_START_OPTIONS in /etc/default/etcd-in-group";
+            "pass its key instead of latest. For a restore, every node needs the same --restore KEY, which must be removed when the cluster is healthy; see "
+                    + Runbooks.TOTAL_LOSS;
     private static final String CHOOSE = "; choose a backup from --list-backups, and " + PASS_KEY;
 
     private final Histories histories;

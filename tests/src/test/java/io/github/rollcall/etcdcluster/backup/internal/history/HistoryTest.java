@@ -107,7 +107,7 @@ class HistoryTest {
                 blue.key(),
                 "green in us-east-1 continued",
                 "every node",
-                "ROLLCALL_START_OPTIONS");
+                "#restore-after-a-total-loss");
 
         restore("red", 3, green);
         Backup red = backUp("red", 3, 7);
