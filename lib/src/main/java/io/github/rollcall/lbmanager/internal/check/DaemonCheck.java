@@ -10,6 +10,7 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.internal.EtcdChecks;
+import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
@@ -18,7 +19,6 @@ import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.List;
@@ -91,7 +91,7 @@ public final class DaemonCheck {
         try {
             return read.apply(etcd);
         } catch (RollcallException e) {
-            if (e.exit() != ExitCode.REFUSED) {
+            if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
             throw RollcallException.withRemedy(
