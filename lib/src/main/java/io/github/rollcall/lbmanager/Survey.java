@@ -51,6 +51,7 @@ public final class Survey {
 
     private final LoadBalancerApis apis;
     private final int concurrency;
+    private final String configPath;
     private final KeyIndex desired;
     private final @Nullable String restored;
     private final Map<LoadBalancerId, Set<Member>> managed;
@@ -65,6 +66,7 @@ public final class Survey {
     public Survey(EtcdConnection etcd, String configPath, ManagerOptions.LoadBalancers balancers) {
         apis = balancers.apis();
         concurrency = balancers.concurrency;
+        this.configPath = configPath;
         desired = new KeyIndex(configPath);
         PrefixWatcher watcher =
                 new PrefixWatcher(etcd, configPath + "/", Duration.ofMinutes(1), desired::apply, reason -> {});
@@ -134,11 +136,16 @@ public final class Survey {
     }
 
     /**
-     * Prints the changes that lbmanager would make with these options, including changes of a TTL.
+     * Prints the changes that lbmanager would make with these options, including changes of a TTL. It warns if the path
+     * has no keys, because an empty plan then says nothing about the load balancers.
      *
      * @return {@link #SOMETHING} if there are changes, 0 if there are none, or the exit code of the worst problem
      */
     public int printPlan(ManagerOptions.Changes changes, PrintStream out) {
+        if (desired.isEmpty()) {
+            Log.of("lbmanager")
+                    .warn("there are no keys below " + configPath + "; check --config-path and the etcd endpoints");
+        }
         return plan(changes.planner(null), out);
     }
 
