@@ -16,7 +16,7 @@ tests:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
               summary: "The last run of report exited with 3"
-              runbook: "clustercron history JOB shows the node, and the output if the job has --keep-output."
+              runbook: "The job's work may be incomplete, and no other node repeats the run. Follow docs/clustercron.md#responding-to-an-alert"
       - {eval_time: 4m, alertname: RollcallCronJobFailed, exp_alerts: []}
   - interval: 1m
     input_series:
@@ -30,7 +30,7 @@ tests:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
               summary: "The node that ran report did not report a result"
-              runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
+              runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron.md#responding-to-an-alert"
   - interval: 1m
     input_series:
       - {series: 'rollcall_cron_state{cron_job="sync",state="lost"}', values: "0x60"}
@@ -45,7 +45,7 @@ tests:
           - exp_labels: {severity: page, cron_job: sync}
             exp_annotations:
               summary: "The node that ran sync did not report a result"
-              runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
+              runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron.md#responding-to-an-alert"
       - {eval_time: 40m, alertname: RollcallCronJobLost, exp_alerts: []}
       - {eval_time: 52m, alertname: RollcallCronJobLost, exp_alerts: *lost}
   - interval: 1m
@@ -59,7 +59,7 @@ tests:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
               summary: "report has not succeeded within its --expect-every"
-              runbook: "clustercron jobs shows whether a run hangs. If no run started, check cron and the master with clustercron --explain."
+              runbook: "A run may hang, or no node starts the job. Follow docs/clustercron.md#responding-to-an-alert"
   - interval: 1m
     input_series:
       - {series: 'rollcall_cron_report_timestamp_seconds', values: "0 60 120x15"}
@@ -71,7 +71,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "The clustercron metrics are more than 10 minutes old"
-              runbook: "Run clustercron jobs on the exporting node. If etcd is unreachable, jobs that use it do not run either."
+              runbook: "No alert reports new failures meanwhile. If the store is unreachable, its jobs do not run either. Follow docs/clustercron.md#responding-to-an-alert"
   - name: the export moves to another node, and then that node is terminated
     interval: 1m
     input_series:

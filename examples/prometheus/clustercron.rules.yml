@@ -9,7 +9,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The last run of {{ $labels.cron_job }} exited with {{ $value }}"
-          runbook: "clustercron history JOB shows the node, and the output if the job has --keep-output."
+          runbook: "The job's work may be incomplete, and no other node repeats the run. Follow docs/clustercron.md#responding-to-an-alert"
       - alert: RollcallCronJobLost
         # A frequent job starts again before its dead run counts as lost. The second part reports such a run for 30 minutes.
         expr: >-
@@ -23,14 +23,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The node that ran {{ $labels.cron_job }} did not report a result"
-          runbook: "clustercron history JOB shows the node. Check whether the job left unfinished work."
+          runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron.md#responding-to-an-alert"
       - alert: RollcallCronJobOverdue
         expr: max by (cron_job) (rollcall_cron_overdue) == 1
         for: 2m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.cron_job }} has not succeeded within its --expect-every"
-          runbook: "clustercron jobs shows whether a run hangs. If no run started, check cron and the master with clustercron --explain."
+          runbook: "A run may hang, or no node starts the job. Follow docs/clustercron.md#responding-to-an-alert"
       - alert: RollcallCronReportStale
         # The second part finds a job whose reports are all old, while another node reports the jobs of another store.
         expr: >-
@@ -41,7 +41,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The clustercron metrics are more than 10 minutes old"
-          runbook: "Run clustercron jobs on the exporting node. If etcd is unreachable, jobs that use it do not run either."
+          runbook: "No alert reports new failures meanwhile. If the store is unreachable, its jobs do not run either. Follow docs/clustercron.md#responding-to-an-alert"
       - alert: RollcallCronReportMissing
         # The delay covers the replacement of the exporting node.
         expr: count(last_over_time(rollcall_cron_report_timestamp_seconds[1d])) unless count(rollcall_cron_report_timestamp_seconds)

@@ -45,7 +45,7 @@ tests:
           - exp_labels: {severity: page, job: rollcall, instance: a}
             exp_annotations:
               summary: "The etcd member on a is down or has no quorum"
-              runbook: "Run journalctl -u etcd-in-group on the instance. Do not terminate an instance that has the only copy of the data."
+              runbook: "Run journalctl -u etcd-in-group on the instance. Do not terminate an instance that has the only copy of the data. Choose the steps in docs/etcd-recovery.md#etcd-recovery"
   - name: coordinator, alarm and task
     interval: 1m
     input_series:
@@ -63,14 +63,14 @@ tests:
           - exp_labels: {severity: page, job: rollcall}
             exp_annotations:
               summary: "No node takes etcd backups or removes dead members"
-              runbook: "Check that etcd has a quorum and that etcd-watch is running on every node."
+              runbook: "Check that etcd-watch is running on every node. If its status page shows no quorum, choose the steps in docs/etcd-recovery.md#etcd-recovery"
       - eval_time: 13m
         alertname: RollcallEtcdAlarm
         exp_alerts:
           - exp_labels: {severity: page, job: rollcall}
             exp_annotations:
               summary: "etcd has raised an alarm and rejects writes"
-              runbook: "Run etcdctl alarm list. For NOSPACE, follow docs/etcd-recovery.md#free-space-in-a-full-database from its first step."
+              runbook: "The status page of etcd-watch names the alarm. For NOSPACE, follow docs/etcd-recovery.md#free-space-in-a-full-database from its first step. For CORRUPT, follow docs/etcd-recovery.md#replace-a-member"
       - eval_time: 27m
         alertname: RollcallEtcdTaskFailing
         exp_alerts:
@@ -97,21 +97,21 @@ tests:
           - exp_labels: {severity: warning, job: rollcall}
             exp_annotations:
               summary: "One more failure would lose etcd's quorum"
-              runbook: "The status page of etcd-watch shows which member is not serving. Repair or replace it, and run at least three members."
+              runbook: "The status page of etcd-watch shows which member is not serving. Do not restart or terminate a member that is serving. Run at least three members. If you cannot repair the member, follow docs/etcd-recovery.md#replace-a-member"
       - eval_time: 68m
         alertname: RollcallEtcdZoneHoldsQuorum
         exp_alerts:
           - exp_labels: {severity: warning, job: rollcall}
             exp_annotations:
               summary: "An outage of one Availability Zone would lose etcd's quorum"
-              runbook: "Give the Auto Scaling group subnets in three zones. The status page of etcd-watch names the zone."
+              runbook: "The status page of etcd-watch names the zone. If every member is serving, give the Auto Scaling group subnets in three zones. The group then replaces instances to balance the zones."
       - eval_time: 40m
         alertname: RollcallEtcdCertificateExpiresSoon
         exp_alerts:
           - exp_labels: {severity: warning, job: rollcall, instance: a, certificate: peer-port}
             exp_annotations:
               summary: "The etcd certificate peer-port on a expires within 30 days"
-              runbook: "Renew it on every node. The status page of etcd-watch names its file or port."
+              runbook: "The status page of etcd-watch names its file or port. After the expiry, etcd and its clients cannot connect. Follow docs/etcd-recovery.md#renew-certificates-before-they-expire"
   - name: one node is replaced, and then the last node is terminated
     interval: 1m
     input_series:

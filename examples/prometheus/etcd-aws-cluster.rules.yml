@@ -19,14 +19,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The etcd member on {{ $labels.instance }} is down or has no quorum"
-          runbook: "Run journalctl -u etcd-in-group on the instance. Do not terminate an instance that has the only copy of the data."
+          runbook: "Run journalctl -u etcd-in-group on the instance. Do not terminate an instance that has the only copy of the data. Choose the steps in docs/etcd-recovery.md#etcd-recovery"
       - alert: RollcallEtcdNoCoordinator
         expr: sum by (job) (rollcall_etcd_coordinator) == 0
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "No node takes etcd backups or removes dead members"
-          runbook: "Check that etcd has a quorum and that etcd-watch is running on every node."
+          runbook: "Check that etcd-watch is running on every node. If its status page shows no quorum, choose the steps in docs/etcd-recovery.md#etcd-recovery"
       - alert: RollcallEtcdNodesGone
         # Service discovery drops terminated instances, and the other alerts then have no series.
         expr: >-
@@ -43,7 +43,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "etcd has raised an alarm and rejects writes"
-          runbook: "Run etcdctl alarm list. For NOSPACE, follow docs/etcd-recovery.md#free-space-in-a-full-database from its first step."
+          runbook: "The status page of etcd-watch names the alarm. For NOSPACE, follow docs/etcd-recovery.md#free-space-in-a-full-database from its first step. For CORRUPT, follow docs/etcd-recovery.md#replace-a-member"
       - alert: RollcallEtcdTaskFailing
         expr: max by (job, task) (rollcall_etcd_task_failing) == 1
         for: 15m
@@ -58,14 +58,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "One more failure would lose etcd's quorum"
-          runbook: "The status page of etcd-watch shows which member is not serving. Repair or replace it, and run at least three members."
+          runbook: "The status page of etcd-watch shows which member is not serving. Do not restart or terminate a member that is serving. Run at least three members. If you cannot repair the member, follow docs/etcd-recovery.md#replace-a-member"
       - alert: RollcallEtcdZoneHoldsQuorum
         expr: max by (job) (rollcall_etcd_zone_holds_quorum == 1)
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "An outage of one Availability Zone would lose etcd's quorum"
-          runbook: "Give the Auto Scaling group subnets in three zones. The status page of etcd-watch names the zone."
+          runbook: "The status page of etcd-watch names the zone. If every member is serving, give the Auto Scaling group subnets in three zones. The group then replaces instances to balance the zones."
       - alert: RollcallEtcdCertificateExpiresSoon
         # Shorten the 30 days if your certificates are renewed automatically and are valid for less.
         expr: rollcall_etcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400
@@ -73,4 +73,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The etcd certificate {{ $labels.certificate }} on {{ $labels.instance }} expires within 30 days"
-          runbook: "Renew it on every node. The status page of etcd-watch names its file or port."
+          runbook: "The status page of etcd-watch names its file or port. After the expiry, etcd and its clients cannot connect. Follow docs/etcd-recovery.md#renew-certificates-before-they-expire"

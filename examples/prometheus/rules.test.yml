@@ -37,7 +37,7 @@ tests:
           - exp_labels: {severity: page, instance: a, target: elb/web}
             exp_annotations:
               summary: "a is registered with elb/web, but receives no traffic"
-              runbook: "On the instance, run elb-presence --status with --elb NAME or --target-group NAME to see the reason. Then inspect the health check."
+              runbook: "Open the status page of elb-presence on the instance to see the reason. Then inspect the health check."
       - {eval_time: 9m, alertname: RollcallOutOfService, exp_alerts: []}
       - eval_time: 6m
         alertname: RollcallNotRegistered
@@ -45,7 +45,7 @@ tests:
           - exp_labels: {severity: page, instance: b, target: elb/web}
             exp_annotations:
               summary: "b is not registered with elb/web although its service runs"
-              runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. --reassert registers it again."
+              runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. If nobody took the instance out on purpose, --reassert registers it again. To add that option, follow docs/install.md#changing-a-setting"
       - {eval_time: 20m, alertname: RollcallNoLeader, exp_alerts: []}
       - eval_time: 22m
         alertname: RollcallNoLeader
@@ -53,7 +53,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "No replica of lbmanager is the leader"
-              runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
+              runbook: "No load balancer is updated. Read the logs of the replicas. On their hosts, run etcdctl endpoint status with the unit's variables, as in docs/install.md#running-a-command-with-a-units-settings"
       # There is no lbmanager any more; copies that do not answer have an alert of their own.
       - {eval_time: 40m, alertname: RollcallNoLeader, exp_alerts: []}
       - eval_time: 3m
@@ -62,7 +62,7 @@ tests:
           - exp_labels: {severity: ticket}
             exp_annotations:
               summary: "2 replicas of lbmanager are active at the same time"
-              runbook: "Start them with --ha and the same --config-path, or stop all but one."
+              runbook: "Replicas that manage the same keys can undo each other's changes. Stopping a replica that manages other keys leaves those keys unmanaged. Follow docs/lbmanager.md#several-replicas-are-active"
       - {eval_time: 12m, alertname: RollcallTwoLeaders, exp_alerts: []}
       - {eval_time: 4m, alertname: RollcallRemovalsHeldBack, exp_alerts: []}
       - eval_time: 6m
@@ -71,7 +71,7 @@ tests:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/web}
             exp_annotations:
               summary: "3 removals from elb/r/web are held back"
-              runbook: "Open http://127.0.0.1:9102/status.json on the instance to see which guard applies. Restore the keys, change the guard, or restart every replica with --accept-reset."
+              runbook: "These members have no key and stay registered. A new key, another limit or --accept-reset can deregister healthy members. Follow docs/lbmanager.md#removals-are-held-back"
       - {eval_time: 3m, alertname: RollcallNoSuccess, exp_alerts: []}
       # Not of web, whose removals are held back: that has an alert of its own.
       - eval_time: 6m
@@ -80,14 +80,14 @@ tests:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/api}
             exp_annotations:
               summary: "elb/r/api has not been reconciled for three resync intervals"
-              runbook: "Open http://127.0.0.1:9102/status.json on the instance to see the last error from AWS."
+              runbook: "Open the status page of lbmanager on the instance to see the last error from AWS."
       - eval_time: 6m
         alertname: RollcallMalformedKeys
         exp_alerts:
           - exp_labels: {severity: ticket, instance: m1}
             exp_annotations:
               summary: "2 keys below lbmanager's --config-path are ignored"
-              runbook: "Correct or delete the keys. lbmanager's log names each key and the expected form."
+              runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager.md#correcting-keys"
       - {eval_time: 4m, alertname: RollcallEtcdSilent, exp_alerts: []}
       - eval_time: 6m
         alertname: RollcallEtcdSilent
@@ -95,7 +95,7 @@ tests:
           - exp_labels: {severity: page, instance: m1}
             exp_annotations:
               summary: "lbmanager on m1 has had no response from etcd for three resync intervals"
-              runbook: "Run etcdctl endpoint status on that host. The load balancers stay unchanged during the outage."
+              runbook: "This replica removes no members during the outage. On its host, run etcdctl endpoint status with the unit's variables, as in docs/install.md#running-a-command-with-a-units-settings"
       - {eval_time: 6m, alertname: RollcallNotPublished, exp_alerts: []}
       - eval_time: 8m
         alertname: RollcallNotPublished
@@ -182,7 +182,7 @@ tests:
           - exp_labels: {severity: page, replica_set: dns}
             exp_annotations:
               summary: "No replica of lbmanager is the leader"
-              runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
+              runbook: "No load balancer is updated. Read the logs of the replicas. On their hosts, run etcdctl endpoint status with the unit's variables, as in docs/install.md#running-a-command-with-a-units-settings"
       - eval_time: 32m
         alertname: RollcallReplicasGone
         exp_alerts:

@@ -1,4 +1,5 @@
-# Alerts for the Rollcall daemons. Each runbook annotation names the first step. Test them with promtool test rules.
+# Alerts for the Rollcall daemons. Each runbook annotation names the first step or a section of the manual.
+# Test them with promtool test rules.
 # Name the Prometheus job that scrapes the daemons "rollcall". Otherwise no alert fires for most daemons that are down.
 # With EC2 service discovery, keep only running instances. Otherwise a stopped instance in a warm pool counts as down.
 # If you run several sets of lbmanager replicas, such as one for each --config-path, give the targets of each set their own value
@@ -12,7 +13,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is registered with {{ $labels.target }}, but receives no traffic"
-          runbook: "On the instance, run elb-presence --status with --elb NAME or --target-group NAME to see the reason. Then inspect the health check."
+          runbook: "Open the status page of elb-presence on the instance to see the reason. Then inspect the health check."
       - alert: RollcallNotRegistered
         # An instance in standby or in a warm pool is meant to be deregistered.
         expr: rollcall_target_registered == 0 unless on(instance) rollcall_lifecycle_absent == 1
@@ -20,7 +21,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is not registered with {{ $labels.target }} although its service runs"
-          runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. --reassert registers it again."
+          runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. If nobody took the instance out on purpose, --reassert registers it again. To add that option, follow docs/install.md#changing-a-setting"
       - alert: RollcallAwsSilent
         # elb-presence reads the health every 5 minutes. Its other gauges keep their last values during an outage.
         expr: time() - rollcall_target_last_seen_timestamp_seconds > 900 and rollcall_target_registered == 1
@@ -36,21 +37,21 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.load_balancer }} has not been reconciled for three resync intervals"
-          runbook: "Open http://127.0.0.1:9102/status.json on the instance to see the last error from AWS."
+          runbook: "Open the status page of lbmanager on the instance to see the last error from AWS."
       - alert: RollcallRemovalsHeldBack
         expr: rollcall_lb_held_back_changes > 0 and on(instance) rollcall_leader == 1
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} removals from {{ $labels.load_balancer }} are held back"
-          runbook: "Open http://127.0.0.1:9102/status.json on the instance to see which guard applies. Restore the keys, change the guard, or restart every replica with --accept-reset."
+          runbook: "These members have no key and stay registered. A new key, another limit or --accept-reset can deregister healthy members. Follow docs/lbmanager.md#removals-are-held-back"
       - alert: RollcallNoLeader
         expr: sum by (replica_set) (rollcall_leader) == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "No replica of lbmanager is the leader"
-          runbook: "Run etcdctl endpoint status on the hosts of the replicas, and read their logs."
+          runbook: "No load balancer is updated. Read the logs of the replicas. On their hosts, run etcdctl endpoint status with the unit's variables, as in docs/install.md#running-a-command-with-a-units-settings"
       - alert: RollcallReplicasGone
         # Service discovery drops a terminated instance, so RollcallNotReady does not report it.
         expr: >-
@@ -68,14 +69,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} replicas of lbmanager are active at the same time"
-          runbook: "Start them with --ha and the same --config-path, or stop all but one."
+          runbook: "Replicas that manage the same keys can undo each other's changes. Stopping a replica that manages other keys leaves those keys unmanaged. Follow docs/lbmanager.md#several-replicas-are-active"
       - alert: RollcallMalformedKeys
         expr: rollcall_malformed_keys > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} keys below lbmanager's --config-path are ignored"
-          runbook: "Correct or delete the keys. lbmanager's log names each key and the expected form."
+          runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager.md#correcting-keys"
       - alert: RollcallEtcdSilent
         # Three times --resync.
         expr: time() - rollcall_etcd_last_seen_timestamp_seconds > 180
@@ -83,7 +84,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "lbmanager on {{ $labels.instance }} has had no response from etcd for three resync intervals"
-          runbook: "Run etcdctl endpoint status on that host. The load balancers stay unchanged during the outage."
+          runbook: "This replica removes no members during the outage. On its host, run etcdctl endpoint status with the unit's variables, as in docs/install.md#running-a-command-with-a-units-settings"
       - alert: RollcallNotAnnounced
         # The gauge is 0 while announce is superseded, stopping, on standby or in a warm pool.
         expr: rollcall_announce_key_missing == 1

@@ -1,7 +1,7 @@
 package io.github.rollcall.lbmanager;
 
 import io.github.rollcall.etcd.EtcdState;
-import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.tool.Log;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +67,7 @@ final class EtcdRestoreGuard {
     synchronized void restored(String why) {
         if (!accepted) {
             reason = why;
-            log.error(reason + "; removals are suspended; " + ManagerStatus.RESET_REMEDY);
+            log.error(reason + "; removals are suspended; " + ManagerRemedies.RESET);
         }
     }
 

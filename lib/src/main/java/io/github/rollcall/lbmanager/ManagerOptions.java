@@ -119,7 +119,9 @@ public final class ManagerOptions {
     public static final class Changes extends OptionGroup {
         @Option(
                 names = "--accept-reset",
-                description = "Resume removals after the etcd cluster was replaced or restored.")
+                description =
+                        "Resume removals after the etcd cluster was replaced or restored. This deregisters members"
+                                + " that have no key, so first follow docs/lbmanager.md#removals-are-held-back.")
         private boolean acceptReset;
 
         @Option(

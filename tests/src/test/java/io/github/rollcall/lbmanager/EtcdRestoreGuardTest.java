@@ -72,7 +72,7 @@ class EtcdRestoreGuardTest {
             String log = InProcess.logOf(() -> assertThat(started().reason())
                     .startsWith("the etcd cluster was replaced or restored from a backup")
                     .endsWith("its cluster id was 1"));
-            assertThat(log).contains("removals are suspended; restart every replica with --accept-reset to resume");
+            assertThat(log).contains("removals are suspended; --accept-reset deregisters members that have no key");
         }
     }
 

@@ -71,7 +71,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         put("multiple", ids[2]);
 
         run.says("the etcd cluster was replaced or restored from a backup", 1);
-        run.says("removals are suspended; restart every replica with --accept-reset to resume");
+        run.says("removals are suspended; --accept-reset deregisters members that have no key");
         awaitMembers(ids);
         run.says("held back: the etcd cluster was replaced or restored from a backup");
         assertThat(deregistrations()).isZero();
@@ -102,7 +102,7 @@ class LbManagerFaultsTest extends LbManagerScene {
         Run again = closedAfterwards(
                 lbmanager().env("STATE_DIRECTORY", folder.toString()).start());
 
-        again.says("removals are suspended; restart every replica with --accept-reset to resume");
+        again.says("removals are suspended; --accept-reset deregisters members that have no key");
         again.says("held back: the etcd cluster was replaced or restored from a backup", 1);
         assertThat(moto.members(web)).containsExactlyInAnyOrder(ids);
         again.signal("TERM").exit();

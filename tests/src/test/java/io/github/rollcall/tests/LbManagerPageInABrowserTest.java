@@ -46,8 +46,8 @@ class LbManagerPageInABrowserTest extends LbManagerScene {
                     browser,
                     "Needs attention",
                     "held back: would remove 3 of 3 at once (--max-removals 1)",
-                    "write the keys again");
-            assertThat(browser.text().indexOf("write the keys again"))
+                    "one new key or another limit");
+            assertThat(browser.text().indexOf("one new key or another limit"))
                     .as("at the top")
                     .isLessThan(browser.text().indexOf("Desired"));
             browser.picture("lbmanager-held-back");

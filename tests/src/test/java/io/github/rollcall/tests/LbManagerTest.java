@@ -586,7 +586,8 @@ class LbManagerTest extends LbManagerScene {
     @Test
     void whoseKeyWasDeletedIsNotReadyAndDoesNotPutItAgain() throws Exception {
         int port = Servers.freePort();
-        String reason = "another client deleted the key; restart to announce it again";
+        String reason = "another client deleted the key; announcing it again can deregister other members,"
+                + " so follow docs/lbmanager.md#announce-reports-a-deleted-key";
         Run run = started(
                         "announce",
                         "elb/us-east-1/" + web + "/multiple/i-1",

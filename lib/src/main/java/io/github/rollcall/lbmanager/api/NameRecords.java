@@ -112,7 +112,8 @@ final class NameRecords {
                 .map(set -> new RollcallException(
                         ExitCode.CONFIG,
                         "the " + set.typeAsString() + " record set is an alias or a CNAME, or has a routing policy,"
-                                + " so it is not changed; delete either the record set or the keys"));
+                                + " so it is not changed; deleting the record set stops the name's traffic,"
+                                + " so follow docs/lbmanager.md#a-record-set-is-not-changed"));
     }
 
     /** Returns the values of a record set, in canonical form if they have one. */

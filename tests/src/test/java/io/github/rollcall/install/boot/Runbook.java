@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A section of the manual whose steps have their commands in the text. A test must take the commands in the page's order. */
-final class Runbook {
+public final class Runbook {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMAND = Pattern.compile(
             "(set|systemctl|systemd-run|aws|etcdctl|clustercron|elb-presence|etcd-aws-cluster|lbmanager) .*");
@@ -27,7 +27,7 @@ final class Runbook {
     private int next;
 
     /** Reads the section of a page in {@code docs} from this heading to the next heading of any level. */
-    Runbook(String page, String heading) throws IOException {
+    public Runbook(String page, String heading) throws IOException {
         String whole = Files.readString(ToolRunner.root().resolve("docs").resolve(page));
         assertThat(whole).contains("# " + heading + "\n");
         text = whole.substring(whole.indexOf("# " + heading + "\n")).split("\n#", 2)[0];
@@ -41,7 +41,7 @@ final class Runbook {
     }
 
     /** Returns the next piece of code that starts with this text, with its placeholders replaced. */
-    String next(String start) {
+    public String next(String start) {
         while (next < code.size()) {
             String candidate = code.get(next++);
             if (candidate.startsWith(start)) {
@@ -55,12 +55,12 @@ final class Runbook {
     }
 
     /** Fails unless the section has an instruction that the test carries out with its own commands. */
-    void says(String instruction) {
+    public void says(String instruction) {
         assertThat(text).contains(instruction);
     }
 
     /** Fails if a command was left out, unless it starts with one of the texts that mark an alternative. */
-    void assertFollowed(String... alternatives) {
+    public void assertFollowed(String... alternatives) {
         assertThat(code)
                 .filteredOn(COMMAND.asMatchPredicate())
                 .filteredOn(command -> List.of(alternatives).stream().noneMatch(command::startsWith))

@@ -37,21 +37,20 @@ class StopLbManagerRunbookTest extends RunbookScene {
 
         Runbook resume = new Runbook("lbmanager.md", "Resuming changes");
         String plan = resume.next("systemd-run");
-        Run otherPath = guest.run(plan.replace("PATH", "/lbManager"));
-        assertThat(otherPath.exit()).as("%s", otherPath).isZero();
-        assertThat(otherPath.out()).isEmpty();
-        Run review = guest.run(plan.replace("PATH", "/shop"));
-        assertThat(review.exit()).as("%s", review).isEqualTo(2);
+        Run review = guest.run(plan);
+        assertThat(review.exit()).as("%s", review).isZero();
         assertThat(review.out()).contains("register " + added, "deregister " + id);
+        assertThat(guest.run(resume.next("lbmanager --check-unit")).out()).contains("would deregister " + id);
+        // The check tests its permission by deregistering an instance that does not exist.
+        int probes = aws.calls("DeregisterInstancesFromLoadBalancer");
+        assertThat(aws.bodies("DeregisterInstancesFromLoadBalancer")).noneMatch(body -> body.contains(id));
         resume.says("restart its `announce`");
         guest.sh("systemctl restart " + ANNOUNCER);
-        assertThat(guest.run(plan.replace("PATH", "/shop")).out())
-                .contains("register " + added)
-                .doesNotContain(id);
+        assertThat(guest.run(plan).out()).contains("register " + added).doesNotContain(id);
         assertThat(moto.members(web)).containsExactly(id);
         guest.sh(resume.next("systemctl enable"));
         guest.eventually("the plan is applied", () -> moto.members(web).contains(added));
-        assertThat(aws.calls("DeregisterInstancesFromLoadBalancer")).isZero();
+        assertThat(aws.calls("DeregisterInstancesFromLoadBalancer")).isEqualTo(probes);
 
         guest.sh("systemctl stop app");
         guest.eventually(

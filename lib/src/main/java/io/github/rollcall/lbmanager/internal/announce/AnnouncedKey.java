@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class AnnouncedKey {
-    public static final String DELETED = "another client deleted the key; restart to announce it again";
+    public static final String DELETED =
+            "another client deleted the key; announcing it again can deregister other members,"
+                    + " so follow docs/lbmanager.md#announce-reports-a-deleted-key";
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 

@@ -133,7 +133,8 @@ public final class AnnounceCheck {
                     ? Finding.ok("lbmanager has run for the path " + path)
                     : Finding.warning(
                             "no lbmanager has run for the path " + path + ", so the key has no effect yet",
-                            "start lbmanager, or correct --config-path");
+                            "correct --config-path and repeat the check, or run lbmanager --check before you start lbmanager,"
+                                    + " because it deregisters members that have no key");
         } catch (RollcallException e) {
             return Finding.notChecked("cannot read lbmanager's records: " + e.problem());
         }

@@ -8,6 +8,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.loadbalancer.LoadBalancer;
@@ -80,7 +81,7 @@ final class BalancerChecks {
                 : Finding.failed(
                         ExitCode.CONFIG,
                         "the group takes only " + expected + ", so AWS would refuse " + MemberNames.of(others),
-                        "use " + expected + " in the keys");
+                        "the keys must have " + expected + "; " + ManagerRemedies.KEYS);
     }
 
     private static String form(Member member) {

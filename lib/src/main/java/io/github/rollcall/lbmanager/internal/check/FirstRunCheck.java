@@ -6,6 +6,7 @@ import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.Capacity;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.lbmanager.internal.reconcile.RecordSetUpdate;
@@ -49,7 +50,7 @@ final class FirstRunCheck {
             return Finding.warning(
                     "the removal of " + withHealth(plan.heldBack(), api, id, actual) + " is held back: "
                             + plan.holdReason(),
-                    "write their keys, or change the guard");
+                    ManagerRemedies.HELD_BACK);
         }
         return Finding.ok("no member would be deregistered; members to register: "
                 + plan.register().size());

@@ -3,8 +3,8 @@ package io.github.rollcall.lbmanager.internal.check;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.lbmanager.ChangeRules;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.lbmanager.internal.keys.SimilarPaths;
-import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.Set;
@@ -23,7 +23,8 @@ final class KeyChecks {
         return balancers == 0
                 ? Finding.warning(
                         "there is no valid key below " + path,
-                        "write the keys and repeat the check, which tests the permissions for their load balancers")
+                        "the check needs keys to test the permissions for their load balancers; "
+                                + ManagerRemedies.KEYS)
                 : Finding.ok("load balancers with keys below " + path + ": " + balancers);
     }
 
@@ -38,15 +39,14 @@ final class KeyChecks {
         return Finding.failed(
                 ExitCode.DATA,
                 "ignored: " + named + (count > MOST_NAMED ? " and " + (count - MOST_NAMED) + " more" : ""),
-                "correct or delete these keys");
+                ManagerRemedies.KEYS);
     }
 
     static Finding reset(StoredState state, ChangeRules rules) {
         return state.reset()
                 .map(reason -> rules.acceptReset()
-                        ? Finding.warning(
-                                reason + "; removals would resume", "check the members that would be deregistered")
-                        : Finding.warning(reason + "; removals are suspended", ManagerStatus.RESET_REMEDY))
+                        ? Finding.warning(reason + "; removals would resume", ManagerRemedies.RESET)
+                        : Finding.warning(reason + "; removals are suspended", ManagerRemedies.RESET))
                 .orElseGet(() -> Finding.ok("etcd has no record of another cluster ID"));
     }
 
@@ -55,7 +55,7 @@ final class KeyChecks {
             Set<String> similar = SimilarPaths.find(etcd, path);
             return similar.isEmpty()
                     ? Finding.ok("no nearly identical path has keys")
-                    : Finding.warning(SimilarPaths.describe(String.join(" and ", similar), path), SimilarPaths.REMEDY);
+                    : Finding.warning(SimilarPaths.describe(String.join(" and ", similar), path), ManagerRemedies.KEYS);
         } catch (RollcallException e) {
             return Finding.notChecked("cannot search other paths: " + e.problem());
         }

@@ -9,6 +9,7 @@ import io.github.rollcall.lbmanager.DesiredMembers;
 import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.loadbalancer.Member;
@@ -60,7 +61,8 @@ final class KeyEffectCheck {
         if (before.members().isEmpty()) {
             return Finding.warning(
                     detail + ", because this is the first key of " + id,
-                    "if they must stay, write their keys in the class multiple first, or run lbmanager with --policy owned");
+                    "if they must stay, give them keys in the class multiple as docs/lbmanager.md#correcting-keys describes,"
+                            + " or run lbmanager with --policy owned");
         }
         return before.memberClass() == after.memberClass()
                 ? Finding.warning(
@@ -77,7 +79,7 @@ final class KeyEffectCheck {
     static Finding unknown(String reason) {
         return Finding.notChecked(
                 reason + "; lbmanager deregisters every member that has no key",
-                "make sure that every member that must stay has a key");
+                "make sure that every member that must stay has a key; " + ManagerRemedies.KEYS);
     }
 
     private static Set<Member> removed(DesiredMembers desired, Observation.Members actual) {

@@ -7,6 +7,7 @@ import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.lbmanager.ChangeRules;
 import io.github.rollcall.lbmanager.api.DnsApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.internal.AddressRecords;
 import io.github.rollcall.tool.ExitCode;
@@ -163,7 +164,7 @@ final class Route53Checks {
             return Finding.failed(
                     ExitCode.CONFIG,
                     name.domain() + " does not belong in the hosted zone " + name.zone(),
-                    "correct the zone ID or the domain name in the keys");
+                    "the zone ID or the domain name in the keys is wrong; " + ManagerRemedies.KEYS);
         }
         return finding;
     }

@@ -25,7 +25,7 @@ public final class SimilarPathWarner {
         try {
             for (String path : SimilarPaths.find(etcd, configPath)) {
                 if (reported.add(path)) {
-                    log.warn(SimilarPaths.describe(path, configPath) + "; " + SimilarPaths.REMEDY);
+                    log.warn(SimilarPaths.describe(path, configPath) + "; " + ManagerRemedies.KEYS);
                 }
             }
         } catch (RollcallException e) {

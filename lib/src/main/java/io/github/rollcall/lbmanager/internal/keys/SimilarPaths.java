@@ -21,9 +21,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SimilarPaths {
-    /** Tells the operator what to do about a result. */
-    public static final String REMEDY = "move the keys, or correct --config-path";
-
     private static final int MOST_REQUESTS = 500;
 
     /** This sorts after all printable ASCII characters, of which a path consists. */

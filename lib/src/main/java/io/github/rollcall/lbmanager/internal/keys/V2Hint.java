@@ -24,7 +24,8 @@ public final class V2Hint {
                     .filter(found -> !found.isEmpty())
                     .map(found -> "etcd has " + found.size() + (found.size() == 1 ? " key" : " keys") + " under "
                             + path
-                            + " in its v2 API, which lbmanager does not read; copy them with 'lbmanager import-v2'");
+                            + " in its v2 API, which lbmanager does not read; before you copy them with 'lbmanager import-v2',"
+                            + " read docs/import-v2.md#migrating, because members without a key are then deregistered");
         } catch (RollcallException e) {
             Log.of("etcd").debug("not checking for v2 keys: " + e.getMessage());
             return Optional.empty();

@@ -3,6 +3,7 @@ package io.github.rollcall.lbmanager.internal.replica;
 import io.github.rollcall.lbmanager.ChangePlan;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.lbmanager.internal.keys.MalformedKeys;
+import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.internal.reconcile.MemberNames;
 import io.github.rollcall.lbmanager.internal.reconcile.Observation;
@@ -30,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class ManagerStatus {
     /** The role of a standby replica begins with these words. */
     public static final String STANDBY = "stands by";
-
-    /** Tells the operator how to resume removals after a reset of etcd. */
-    public static final String RESET_REMEDY = "restart every replica with --accept-reset to resume";
 
     private static final int MOST_MALFORMED_KEYS = 1_000;
 
@@ -68,7 +66,7 @@ public final class ManagerStatus {
                 .toList();
         List<Status.Notice> notices = new ArrayList<>();
         if (restored != null) {
-            notices.add(error(restored + "; removals are suspended", RESET_REMEDY));
+            notices.add(error(restored + "; removals are suspended", ManagerRemedies.RESET));
         }
         if (etcdProblem != null) {
             notices.add(notice("etcd", etcdProblem));
@@ -142,24 +140,23 @@ public final class ManagerStatus {
         new TreeMap<>(Refusals.NONE.news(state.refusals().reasons()))
                 .forEach((reason, members) -> notices.add(error(
                         state.id() + ": cannot register " + MemberNames.of(members) + ": " + reason,
-                        "correct the cause, or delete the keys of these members")));
+                        ManagerRemedies.REFUSED)));
     }
 
     private static Status.Notice heldBack(LoadBalancerSnapshot state) {
         ChangePlan plan = state.plan();
         return error(
                 state.id() + ": held back: " + plan.holdReason() + ": " + MemberNames.of(plan.heldBack()),
-                "write the keys again, restart with another limit, or correct the problem that the message names");
+                ManagerRemedies.HELD_BACK);
     }
 
     private void addMalformedKeys(List<Status.Notice> notices) {
         for (MalformedKeys.Entry key : desired.malformed(MOST_MALFORMED_KEYS)) {
-            notices.add(
-                    error("malformed key " + key.key() + " is ignored: " + key.reason(), "correct or delete the key"));
+            notices.add(error("malformed key " + key.key() + " is ignored: " + key.reason(), ManagerRemedies.KEYS));
         }
         int more = desired.malformedCount() - MOST_MALFORMED_KEYS;
         if (more > 0) {
-            notices.add(error(more + " more malformed keys are ignored", "correct or delete the keys"));
+            notices.add(error(more + " more malformed keys are ignored", ManagerRemedies.KEYS));
         }
     }
 

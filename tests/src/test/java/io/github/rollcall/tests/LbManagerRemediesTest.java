@@ -1,0 +1,184 @@
+package io.github.rollcall.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.Alerts;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.PrometheusServer;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.boot.Runbook;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Follows an alert's text into the manual, and runs the manual's commands. The unit is simulated: {@code StopLbManagerRunbookTest}
+ * runs the same kind of commands under systemd.
+ */
+class LbManagerRemediesTest extends LbManagerScene {
+    private static final String WITH_SETTINGS =
+            "systemd-run --quiet --pipe --collect -p EnvironmentFile=/etc/default/lbmanager lbmanager ";
+
+    private final Alerts alerts = new Alerts();
+    private final String[] members = instances(4);
+    private final String[] healthy = {members[0], members[1], members[2]};
+    private final String retired = members[3];
+
+    /** This is the value of {@code ROLLCALL_OPTIONS}. */
+    private final List<String> options = new ArrayList<>();
+
+    private String path = "/lbManager";
+    private InProcess.Run unit;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/lbManager", "/shop"})
+    void afterAResetOfEtcd(String configPath) throws IOException {
+        path = configPath;
+        startWith("--config-path", path);
+        etcd.kill();
+        etcd.loseData();
+        etcd.startAgain();
+        writeKey(healthy[0]);
+
+        Runbook steps = follow(alertsSection(), "`the etcd cluster was replaced or restored from a backup`");
+        writeKeysUntilThePreviewIsSafe(steps.next("systemd-run"));
+        options.add(steps.next("--accept-reset"));
+        systemctl(steps.next("systemctl"));
+        awaitMembers(healthy);
+        steps.says("remove the option");
+        options.remove("--accept-reset");
+        systemctl(steps.next("systemctl"));
+
+        steps.assertFollowed();
+        assertOnlyTheRetiredMemberLeft();
+        assertThat(unit.err()).doesNotContain("removals are suspended");
+    }
+
+    @Test
+    void afterTheKeysWereDeletedByMistake() throws IOException {
+        startWith("--min-members", "1");
+        deleteAll(PATH);
+
+        String heading = linkAfter(alertsSection(), "the keys were deleted by mistake");
+        Runbook stop = follow(heading, "\n1. ");
+        systemctl(stop.next("systemctl"));
+        // The operator overlooks two members, which the preview must reveal.
+        writeKey(healthy[0]);
+        Runbook resume = follow(heading, "\n3. ");
+        writeKeysUntilThePreviewIsSafe(resume.next("systemd-run"));
+        systemctl(resume.next("systemctl"));
+
+        stop.assertFollowed();
+        resume.assertFollowed("lbmanager --check-unit");
+        assertOnlyTheRetiredMemberLeft();
+    }
+
+    @Test
+    void aPlanForAPathWithoutKeysSaysSo() {
+        path = "/shop";
+        writeKey(healthy[0]);
+
+        InProcess.Run wrongPath = lbmanager("plan", "--accept-reset").run();
+        InProcess.Run rightPath = lbmanager("plan", "--config-path", path).run();
+
+        assertThat(wrongPath.exit()).isZero();
+        assertThat(wrongPath.out()).isEmpty();
+        assertThat(wrongPath.err()).contains("there are no keys below /lbManager");
+        assertThat(rightPath.exit()).isEqualTo(2);
+        assertThat(rightPath.err()).doesNotContain("no keys");
+    }
+
+    private void startWith(String... settings) {
+        assumeTrue(PrometheusServer.whyNot() == null, PrometheusServer.whyNot());
+        options.addAll(List.of(settings));
+        Stream.of(members).forEach(this::writeKey);
+        startUnit();
+        awaitMembers(members);
+    }
+
+    private void startUnit() {
+        unit = closedAfterwards(lbmanager("--ha", "--resync=1s", "--http", alerts.listen("replica"))
+                        .args(options.toArray(String[]::new))
+                        .start())
+                .says("lbmanager: ready");
+    }
+
+    private void systemctl(String command) {
+        switch (command) {
+            case "systemctl disable --now lbmanager" -> end(unit);
+            case "systemctl enable --now lbmanager" -> startUnit();
+            case "systemctl restart lbmanager" -> {
+                end(unit);
+                startUnit();
+            }
+            default -> throw new AssertionError("not simulated: " + command);
+        }
+    }
+
+    /** Writes one key at a time, and only for a healthy member that the preview names. */
+    private void writeKeysUntilThePreviewIsSafe(String command) {
+        assertThat(command).startsWith(WITH_SETTINGS);
+        String[] words = command.substring(WITH_SETTINGS.length())
+                .replace("'$ROLLCALL_OPTIONS'", String.join(" ", options))
+                .split(" ");
+        for (int round = 0; round < healthy.length; round++) {
+            InProcess.Run preview = lbmanager(words).run();
+            assertThat(preview.out()).as("%s", preview).contains("deregister ", retired);
+            Stream.of(healthy).filter(preview.out()::contains).findFirst().ifPresent(this::writeKey);
+        }
+    }
+
+    private void assertOnlyTheRetiredMemberLeft() {
+        awaitMembers(healthy);
+        alerts.awaitExactly();
+        assertThat(String.join(" ", aws.bodies("DeregisterInstancesFromLoadBalancer")))
+                .contains(retired)
+                .doesNotContain(healthy);
+    }
+
+    private void writeKey(String member) {
+        etcd.put(path + "/elb/us-east-1/" + web + "/multiple/" + member, "");
+    }
+
+    /** Waits for the alert, and returns the heading of the section that it names. */
+    private String alertsSection() throws IOException {
+        return heading(alerts.awaitRunbook("RollcallRemovalsHeldBack"), "docs/lbmanager\\.md#([\\w-]+)");
+    }
+
+    private static Runbook follow(String heading, String text) throws IOException {
+        return new Runbook("lbmanager.md", linkAfter(heading, text));
+    }
+
+    /** Returns the heading to which a section's first link after this text leads. */
+    private static String linkAfter(String heading, String text) throws IOException {
+        String section =
+                page().split("# " + Pattern.quote(heading) + "\n", 2)[1].split("\n#", 2)[0];
+        assertThat(section).contains(text);
+        return heading(section.substring(section.indexOf(text)), "\\(#([\\w-]+)\\)");
+    }
+
+    private static String heading(String text, String link) throws IOException {
+        Matcher anchor = Pattern.compile(link).matcher(text);
+        assertThat(anchor.find()).as("a link in: %s", text).isTrue();
+        return page().lines()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.replaceFirst("#+ ", ""))
+                .filter(title ->
+                        title.toLowerCase(Locale.ROOT).replace(' ', '-').equals(anchor.group(1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(ToolRunner.root().resolve("docs/lbmanager.md"));
+    }
+}
