@@ -3,6 +3,7 @@ package io.github.rollcall.aws;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.CertificateProblems;
+import io.github.rollcall.tool.internal.ThreadLimit;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -92,6 +93,9 @@ public final class AwsErrors {
             throw answered(e);
         } catch (SdkException e) {
             throw unanswered(e);
+        } catch (OutOfMemoryError e) {
+            // The JDK starts a thread for a connection that the server keeps open.
+            throw ThreadLimit.failure(e);
         } catch (RuntimeException e) {
             // What the SDK did not foresee happens to it when a process is paused or short of memory, and passes. The
             // JDK quotes a header that it refuses to send, which may be the session token: only the class is shown.
