@@ -5,6 +5,7 @@ import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.SearchPath;
+import io.github.rollcall.tool.internal.ShellText;
 import io.github.rollcall.tool.internal.StateFolders;
 import io.github.rollcall.tool.internal.ThreadLimit;
 import java.io.IOException;
@@ -74,7 +75,11 @@ public record ChildProcess(Process process, boolean ownGroup) {
             return;
         }
         if (found.isEmpty()) {
-            throw new RollcallException(NOT_FOUND, "cannot start '" + name + "': no such command");
+            throw new RollcallException(
+                    NOT_FOUND,
+                    ShellText.of(name, SearchPath.of(System.getenv()))
+                            .map(ShellText::startFailure)
+                            .orElse("cannot start '" + name + "': no such command"));
         }
         if (found.stream().noneMatch(SearchPath::isExecutable)) {
             throw new RollcallException(NOT_EXECUTABLE, "cannot start '" + name + "': not executable");

@@ -24,6 +24,13 @@ class ChildProcessTest {
     }
 
     @Test
+    void anAssignmentAsTheFirstWordIsNotShownInFull() {
+        assertThatThrownBy(() -> ChildProcess.start(List.of("PGPASSWORD=example", "server")))
+                .hasMessageContaining("PGPASSWORD")
+                .hasMessageNotContaining("example");
+    }
+
+    @Test
     void signalThatCannotBePassedOnEndsNothing() {
         String log = InProcess.logOf(
                 () -> assertThat(command.sendByJdk("USR1", "no helper")).isFalse());
