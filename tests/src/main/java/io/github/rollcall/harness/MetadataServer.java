@@ -66,6 +66,7 @@ public final class MetadataServer implements AutoCloseable {
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private final AtomicInteger withoutToken = new AtomicInteger();
     private volatile Mood mood = Mood.WELL;
+    private volatile boolean closesConnections;
 
     private MetadataServer(int port) {
         try {
@@ -154,6 +155,12 @@ public final class MetadataServer implements AutoCloseable {
         return this;
     }
 
+    /** Closes the connection after each response, as EC2 does. */
+    public MetadataServer closingConnections() {
+        closesConnections = true;
+        return this;
+    }
+
     /** Returns the number of requests for a path so far. A test can wait for further polls with it. */
     public int requests(String path) {
         return requests.getOrDefault(path, new AtomicInteger()).get();
@@ -194,6 +201,9 @@ public final class MetadataServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException {
+        if (closesConnections) {
+            exchange.getResponseHeaders().set("Connection", "close");
+        }
         requests.computeIfAbsent(exchange.getRequestURI().getPath(), path -> new AtomicInteger())
                 .incrementAndGet();
         boolean forToken = exchange.getRequestMethod().equals("PUT")
