@@ -158,10 +158,13 @@ class EtcdRunbooksTest extends GuideScene {
 
     private void resumeLbManager(Runbook runbook) throws IOException {
         runbook.says("(lbmanager.md#resuming-changes)");
-        Runbook resume = new Runbook("lbmanager.md", "Resuming changes").with("PATH", runbook.next("/etcd-dns"));
+        Runbook resume = new Runbook("lbmanager.md", "Resuming changes");
         String plan = resume.next("systemd-run");
         nodes.forEach(node -> node.awaitActive("lbmanager-announce@etcd-in-group"));
-        first.eventually("the plan is empty", () -> first.run(plan).exit() == 0);
+        first.eventually("the plan is empty", () -> {
+            Run preview = first.run(plan);
+            return preview.exit() == 0 && preview.out().isEmpty();
+        });
         onEachNode(resume.next("systemctl enable"));
     }
 
