@@ -101,7 +101,7 @@ class PagesTest {
                 .isEmpty();
     }
 
-    private static boolean exists(Path page, String target) throws IOException {
+    static boolean exists(Path page, String target) throws IOException {
         String[] parts = target.split("#", 2);
         Path file = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
         return Files.exists(file)
