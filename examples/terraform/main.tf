@@ -2,6 +2,7 @@
 # newest backup. Download the user data from a release:
 #
 #   curl -fsSLO https://github.com/OWNER/REPO/releases/latest/download/etcd-in-group.yaml
+#   terraform init
 #   terraform apply -var image_id=ami-... -var 'subnet_ids=["subnet-...", ...]' -var 'security_group_ids=["sg-..."]'
 #
 # terraform destroy does not delete a bucket that contains backups.

@@ -3,6 +3,7 @@
 # Download the user data from a release:
 #
 #   curl -fsSLO https://github.com/OWNER/REPO/releases/latest/download/elb-presence-hooks.yaml
+#   terraform init
 #   terraform apply -var image_id=ami-... -var vpc_id=vpc-... -var 'subnet_ids=["subnet-...", ...]' \
 #     -var 'security_group_ids=["sg-..."]'
 
