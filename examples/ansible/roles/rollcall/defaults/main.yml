@@ -8,7 +8,7 @@ rollcall_tool: ""
 rollcall_arch: "{{ {'x86_64': 'amd64', 'aarch64': 'arm64'}[ansible_architecture] }}"
 # Each version has its own folder, so an upgrade does not affect running processes.
 rollcall_home: "/opt/{{ rollcall_tool }}-{{ rollcall_version }}"
-# The unit to enable and start. Leave it empty for clustercron if cron starts it.
+# The unit to enable and start. For clustercron, name clustercron@JOB.timer, or leave it empty if cron starts the job.
 rollcall_unit: ""
 # The file in /etc/default that the unit reads, and its content.
 rollcall_options_file: "{{ rollcall_tool }}"

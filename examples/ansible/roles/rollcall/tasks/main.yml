@@ -36,6 +36,15 @@
   when: rollcall_unit | length > 0
   notify: Restart the unit
 
+- name: Copy the timer
+  ansible.builtin.copy:
+    src: "{{ rollcall_home }}/lib/systemd/system/{{ rollcall_unit | regex_replace('@.*', '@') }}.timer"
+    dest: /etc/systemd/system/
+    remote_src: true
+    mode: "0644"
+  when: rollcall_unit.endswith('.timer')
+  notify: Restart the unit
+
 - name: Look for the needrestart exclusion, which bundles before 0.4.0 do not have
   ansible.builtin.stat:
     path: "{{ rollcall_home }}/etc/needrestart/conf.d/rollcall-{{ rollcall_tool }}-local.conf"

@@ -130,6 +130,18 @@ class OtherMethodsBootTest extends WebScene {
                 () -> guest.run("journalctl -o cat -u etcd-in-group").out().contains("etcd-aws-cluster: "));
     }
 
+    @Test
+    @Tag(Tier.LONG)
+    void ansibleStartsTheTimerOfAJob() throws Exception {
+        String play = bootForAnsible("clustercron");
+
+        guest.sh(play + " -e rollcall_tool=clustercron -e rollcall_unit=clustercron@report.timer"
+                + " -e rollcall_options_file=clustercron-report");
+
+        guest.awaitActive("clustercron@report.timer");
+        assertThat(guest.sh("systemctl cat clustercron@report.service")).contains("/usr/local/bin/clustercron");
+    }
+
     /** Boots the guest with Ansible, and returns the command that runs the example's play. */
     private String bootForAnsible(String tool) throws Exception {
         assumeTrue(Files.isDirectory(Servers.unpacked("ansible-core")), "no Ansible: run tests/servers ansible-core");
