@@ -1,11 +1,13 @@
 package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.bertramlabs.plugins.hcl4j.HCLParser;
 import io.github.rollcall.harness.IamPolicy;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** {@code examples/terraform} and {@code examples/cloudformation}: a group that founds, joins and leaves an etcd cluster. */
@@ -131,6 +136,35 @@ class FleetRecipesTest {
             assertThat(new String(Base64.getDecoder().decode(userData), StandardCharsets.UTF_8))
                     .isEqualTo(withBackups("s3://" + bucket + "/etcd"))
                     .contains("\n      ROLLCALL_BACKUP_URL=s3://" + bucket, "\n      ROLLCALL_START_OPTIONS=");
+        }
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void theCommandInTheStacksHeaderCreatesTheGroup(@TempDir Path folder) throws Exception {
+        String cli = ToolRunner.command("sh", "-c", "aws --version").run().out();
+        assumeTrue(cli.startsWith("aws-cli/"), "the AWS CLI is not on the PATH");
+        Files.copy(STACK, folder.resolve("cloudformation-etcd-in-group.yaml"));
+        try (Moto moto = Moto.start()) {
+            List<Subnet> subnets = moto.ec2.describeSubnets().subnets();
+            String security =
+                    moto.ec2.describeSecurityGroups().securityGroups().get(0).groupId();
+            String command = all("(?s)(aws cloudformation deploy.*?sg-\\.\\.\\.)", Files.readString(STACK))
+                    .get(0)
+                    .replace("\n#", "\n")
+                    .replace("ami-...", "ami-12c6146b")
+                    .replaceFirst("subnet-\\.\\.\\.", subnets.get(0).subnetId())
+                    .replace("subnet-...", subnets.get(1).subnetId())
+                    .replace("sg-...", security);
+
+            // Older versions of the CLI ignore AWS_ENDPOINT_URL.
+            Run run = ToolRunner.command("sh", "-c", command + " --endpoint-url " + moto.url())
+                    .env("AWS_DEFAULT_REGION", Moto.REGION)
+                    .start(folder, "");
+
+            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+            assertThat(moto.scaling.describeAutoScalingInstances().autoScalingInstances())
+                    .hasSize(3);
         }
     }
 
