@@ -59,7 +59,7 @@ class CatalogUpgradeTest {
 
     private static String commandOfTheGuide() throws IOException {
         return Files.readString(ToolRunner.root().resolve("docs/guides/upgrade.md"))
-                .replaceFirst("(?s).*\n(jbang .*?)\n```.*", "$1")
+                .replaceFirst("(?s).*```sh\n(jbang .*?)\n```.*", "$1")
                 .replace("--systemd elb-presence", "TOOL")
                 .replace("elb-presence", "clustercron");
     }

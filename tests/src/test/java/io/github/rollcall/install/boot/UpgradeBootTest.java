@@ -102,7 +102,7 @@ class UpgradeBootTest extends GuideScene {
         guide.run(guest, "$dir/new.deb");
         guest.sh(FILL_RUN);
         Run rollback = guest.run("exec 2>&1\n" + guide.block("$dir/old.deb").commands());
-        assertThat(rollback.out()).contains("Failed to reload daemon");
+        assertThat(rollback.out()).contains("not enough space available on /run");
         guide.run(guest, "dpkg --configure");
         assertThat(guest.sh("dpkg --audit; dpkg-query -W -f '${Version}' elb-presence"))
                 .isEqualTo(LAST.toString());
