@@ -110,7 +110,8 @@ public final class AnnounceCheck {
         list.report(
                 id + " register",
                 Finding.notChecked(
-                        "lbmanager registers and deregisters the member", "run lbmanager --check on its hosts"));
+                        "lbmanager registers and deregisters the member",
+                        "run lbmanager --check-unit lbmanager on its hosts"));
         NoticeChecks.add(list, identity, leave, hooks);
     }
 
@@ -133,8 +134,8 @@ public final class AnnounceCheck {
                     ? Finding.ok("lbmanager has run for the path " + path)
                     : Finding.warning(
                             "no lbmanager has run for the path " + path + ", so the key has no effect yet",
-                            "correct --config-path and repeat the check, or run lbmanager --check before you start lbmanager,"
-                                    + " because it deregisters members that have no key");
+                            "correct --config-path and repeat the check, or run lbmanager --check-unit lbmanager"
+                                    + " before you start lbmanager, because it deregisters members that have no key");
         } catch (RollcallException e) {
             return Finding.notChecked("cannot read lbmanager's records: " + e.problem());
         }
