@@ -17,7 +17,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a, hook: drain}
             exp_annotations:
               summary: "a cannot use the lifecycle hook drain"
-              runbook: "The log names the missing hook or permission. No restart is needed after the correction."
+              runbook: "The log names the missing hook or permission. A correction of the hook or the policy needs no restart. To correct a hook's name in the options, follow docs/install.md#changing-a-setting"
       - eval_time: 15m
         alertname: RollcallNoticesUnreadable
         exp_alerts:

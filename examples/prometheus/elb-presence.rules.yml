@@ -8,7 +8,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} cannot use the lifecycle hook {{ $labels.hook }}"
-          runbook: "The log names the missing hook or permission. No restart is needed after the correction."
+          runbook: "The log names the missing hook or permission. A correction of the hook or the policy needs no restart. To correct a hook's name in the options, follow docs/install.md#changing-a-setting"
       - alert: RollcallNoticesUnreadable
         expr: rollcall_lifecycle_metadata_up == 0
         for: 10m
