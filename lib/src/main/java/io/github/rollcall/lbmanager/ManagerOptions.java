@@ -70,7 +70,7 @@ public final class ManagerOptions {
                 names = "--concurrency",
                 paramLabel = "N",
                 description =
-                        "Maximum number of load balancers changed at once, per type and region (default: ${DEFAULT-VALUE}).")
+                        "Maximum number of load balancers read or changed at once, per type and region (default: ${DEFAULT-VALUE}).")
         int concurrency = 16;
 
         @Option(
@@ -189,7 +189,8 @@ public final class ManagerOptions {
                 names = "--resync",
                 paramLabel = "DURATION",
                 defaultValue = "60s",
-                description = "Read AWS and etcd again at this interval and correct drift (default: ${DEFAULT-VALUE}).")
+                description =
+                        "Read AWS and etcd again at this interval and correct drift. announce only checks its key (default: ${DEFAULT-VALUE}).")
         void setResync(Duration time) {
             check(!time.isZero(), "--resync is 0: expected a positive duration");
             resync = time;
