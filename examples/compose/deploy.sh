@@ -143,9 +143,42 @@ relative_files() {
   }'
 }
 
+# Prints the absolute path of a file that is relative to a folder. The kernel would resolve ".." behind a symbolic link.
+path_in() {
+  while [ "${2#../}" != "$2" ]; do set -- "${1%/*}" "${2#../}"; done
+  printf '%s/%s\n' "$1" "$2"
+}
+
 # A file in a folder that this user cannot open may still exist.
 is_deleted() {
   case $(LC_ALL=C ls -Ld -- "$1" 2>&1) in *"No such file"*) ;; *) false ;; esac
+}
+
+# Succeeds if a file is gone. A file that Compose finds by itself is gone as soon as the new release lacks it.
+is_gone() {
+  is_deleted "$(path_in "$new_folder" "$1")" || return 1
+  case ${1#docker-} in
+    compose.yaml | compose.yml | compose.override.yaml | compose.override.yml) ;;
+    *) is_deleted "$(path_in "$old_folder" "$1")" ;;
+  esac
+}
+
+# Succeeds if the service, its networks and its volumes are the same with a further file. The first argument is Compose's
+# variable for that kind of file.
+has_no_effect() {
+  option=--env-file
+  [ "$1" != COMPOSE_FILE ] || option=--file
+  missing=$(path_in "$new_folder" "$2")
+  [ -e "$missing" ] || missing=$(path_in "$old_folder" "$2")
+  set --
+  while IFS= read -r used; do
+    used=$(path_in "$new_folder" "$used")
+    [ ! -f "$used" ] || set -- "$@" "$option" "$used"
+  done <<END
+$new_files
+END
+  without=$(docker compose config "$service" 2>/dev/null </dev/null) &&
+    with=$(docker compose "$@" "$option" "$missing" config "$service" 2>/dev/null </dev/null) && [ "$with" = "$without" ]
 }
 
 # Succeeds if the user has chosen the new replicas' files with this variable.
@@ -179,11 +212,11 @@ require_same_files() {
     while IFS= read -r file; do
       if [ -z "$file" ] || printf '%s\n' "$new_files" "$shared_files" "$reported" | grep -qxF -e "$file"; then continue; fi
       problem="the old replicas were configured from $file, but the new replicas are not"
-      if is_deleted "$old_folder/$file" && is_deleted "$new_folder/$file"; then
+      if is_gone "$file"; then
         say "warning: $problem; that file no longer exists"
       elif is_chosen "$2"; then
         say "warning: $problem; $2 does not name that file"
-      else
+      elif ! has_no_effect "$2" "$file"; then
         roll_back "$problem; name all files of $service in $2, as in $refusals" 78
       fi
       reported=$(printf '%s\n' "$reported" "$file")

@@ -167,6 +167,51 @@ class ComposeFilesTest {
     }
 
     @Test
+    void aSharedFileIsFoundFromALinkToTheRelease() throws IOException {
+        Path shared = release("shared");
+        Path current = Files.createSymbolicLink(folder.resolve("current"), release("releases/1"));
+        List<String> old = start(current, "docker compose --env-file " + shared + "/live.env up --detach");
+
+        assertThat(run(current, DEPLOY, 78).err()).contains("from ../shared/live.env,");
+        assertThat(containers("label=stage=production")).isEqualTo(old).isEqualTo(containers());
+    }
+
+    @Test
+    void aNewReleaseMayRenameOrDropTheFilesThatComposeFindsItself() throws IOException {
+        Path first = release("1");
+        Files.move(first.resolve("compose.yaml"), first.resolve("docker-compose.yml"));
+        Files.move(first.resolve("live.yaml"), first.resolve("docker-compose.override.yml"));
+        List<String> old = start(first, "docker compose up --detach");
+
+        assertThat(messages(run(release("2"), DEPLOY, 0))).hasSize(2).allMatch(line -> line.contains("warning"));
+        assertThat(containers()).hasSize(1).isNotEqualTo(old);
+    }
+
+    @Test
+    void aMissingFileIsRefusedOnlyIfItChangesTheService() throws IOException {
+        Path release = release("1");
+        Files.writeString(release.resolve("live.yaml"), "services: {other: {image: x, profiles: [never]}}\n");
+        start(release, START);
+        Files.createSymbolicLink(release.resolve(".env"), Path.of("live.env"));
+
+        assertThat(messages(run(release, DEPLOY, 0))).isEmpty();
+        assertThat(containers("label=stage=production")).hasSize(1).isEqualTo(containers());
+    }
+
+    /** The service's own settings are the same without the file, but it would mount another volume. */
+    @Test
+    void aMissingFileThatOnlyRenamesAVolumeIsRefused() throws IOException {
+        Path release = release("1");
+        Files.writeString(
+                release.resolve("compose.yaml"), COMPOSE_YAML + "    volumes: [data:/data]\nvolumes: {data: {}}\n");
+        Files.writeString(release.resolve("live.yaml"), "volumes: {data: {name: production}}\n");
+        List<String> old = start(release, "docker compose -f compose.yaml -f live.yaml up --detach");
+
+        assertThat(run(release, DEPLOY, 78).err()).contains("from live.yaml,");
+        assertThat(containers()).isEqualTo(old);
+    }
+
+    @Test
     void filesThatTheVariablesLeaveOutOnlyCauseWarnings() throws IOException {
         Path release = release("1");
         start(release, START);
