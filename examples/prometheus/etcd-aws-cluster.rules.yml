@@ -30,7 +30,7 @@ groups:
       - alert: RollcallEtcdNodesGone
         # Service discovery drops terminated instances, and the other alerts then have no series.
         expr: >-
-          count by (job) (last_over_time(rollcall_etcd_coordinator[1d]) unless on (job, instance) up)
+          count by (job) (last_over_time(rollcall_etcd_coordinator[1d]) unless on (instance) up)
           unless on (job) rollcall_etcd_coordinator
         for: 5m
         labels: {severity: page}

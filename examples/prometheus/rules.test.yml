@@ -164,6 +164,17 @@ tests:
             exp_annotations:
               summary: "elb-presence on c has not read its health in elb/web for 15 minutes"
               runbook: "Open the status page of elb-presence on the instance to see the last error. Until AWS responds, a stop cannot deregister the instance."
+  # The instance a is replaced after 5 minutes, and the targets get their label after 10.
+  - name: a label that is added after a replacement
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_leader{instance="a"}', values: '1x4 stale'}
+      - {series: 'up{instance="a"}', values: '1x4 stale'}
+      - {series: 'rollcall_leader{instance="b"}', values: '_x5 1x4 stale'}
+      - {series: 'rollcall_leader{instance="b", replica_set="web"}', values: '_x10 1x40'}
+      - {series: 'up{instance="b", replica_set="web"}', values: '_x10 1x40'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: RollcallReplicasGone, exp_alerts: []}
   # The set dns loses its leader after 10 minutes, and its instance after 20. The target b gets its label after 5 minutes.
   - name: two sets of replicas
     interval: 1m

@@ -54,9 +54,11 @@ groups:
           runbook: "No load balancer is updated. Read the logs of the replicas. On their hosts, run etcdctl endpoint status with the unit's variables, as in docs/install.md#running-a-command-with-a-units-settings"
       - alert: RollcallReplicasGone
         # Service discovery drops a terminated instance, so RollcallNotReady does not report it.
+        # The last line ignores the old series without a label after you have added "replica_set".
         expr: >-
           count by (replica_set) (last_over_time(rollcall_leader[1d]) unless on (job, instance) up)
           unless on (replica_set) rollcall_leader
+          unless on (replica_set) count(rollcall_leader)
         for: 10m
         labels: {severity: page}
         annotations:
