@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
+import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.harness.EtcdServer;
@@ -13,11 +14,15 @@ import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,6 +148,50 @@ class ThreadLimitTest extends ElbPresenceScene {
             assertThat(run.exit()).as("%s", run).isEqualTo(3);
             assertThat(etcd.get(lock.key())).isEmpty();
             assertThat(run.err()).doesNotContain("cannot start a thread", "lock expired");
+        }
+    }
+
+    @Test
+    void aJobThatLeavesTheLimitUsedUpKeepsItsExitCodeAndItsPing() throws IOException {
+        assertThat(elbPresence("--elb", web, "--register-only").run().exit()).isZero();
+        List<String> pings = new CopyOnWriteArrayList<>();
+        HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        service.createContext("/", request -> {
+            pings.add(request.getRequestURI().getPath());
+            request.getResponseHeaders().add("Connection", "close");
+            request.sendResponseHeaders(200, -1);
+            request.close();
+        });
+        service.start();
+        try {
+            String url = "http://127.0.0.1:" + service.getAddress().getPort() + "/job";
+            // The shell gets "--" as its name, and starts the greedy program in the background.
+            ToolRunner.Run run = startLimited(tool("ClusterCron")
+                            .args("-v", "--aws-timeout=30s", "--ping", url, "elb", web, "--")
+                            .args("sh", "-c", "trap 'exit 5' USR1; \"$@\" & wait"))
+                    .says("started");
+            eventually(run, () -> pings.contains("/job/start"));
+            useUpTheLimit(run);
+
+            long shell = run.handle().children().findFirst().orElseThrow().pid();
+            ToolRunner.command("sh", "-c", "kill -USR1 " + shell).run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(5);
+            assertThat(pings).as("%s", run).contains("/job/5");
+        } finally {
+            service.stop(0);
+            Files.createFile(folder.resolve("exit"));
+            await().atMost(ToolRun.PATIENCE)
+                    .until(() -> ProcessHandle.allProcesses().noneMatch(process -> isOfTheUser(process.pid())));
+        }
+    }
+
+    private boolean isOfTheUser(long pid) {
+        try {
+            String status = Files.readString(Path.of("/proc/" + pid + "/status"));
+            return status.contains("\nUid:\t" + user + "\t") && !status.contains("\nState:\tZ");
+        } catch (IOException exited) {
+            return false;
         }
     }
 

@@ -11,6 +11,7 @@ import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.HttpCall;
 import io.github.rollcall.tool.internal.HttpReply;
 import io.github.rollcall.tool.internal.Retry;
+import io.github.rollcall.tool.internal.ThreadLimit;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -125,9 +126,15 @@ public final class Ping implements RunListener {
         return LONGEST_DELAY.minusNanos(System.nanoTime() - finishedAt);
     }
 
+    /** If the job has used up the limit on threads, the request runs on the calling thread. */
     private static CompletableFuture<?> inBackground(Runnable request) {
-        return CompletableFuture.runAsync(
-                request, task -> new DaemonThreads("ping").newThread(task).start());
+        try {
+            return CompletableFuture.runAsync(
+                    request, task -> new DaemonThreads("ping").newThread(task).start());
+        } catch (OutOfMemoryError e) {
+            Log.of("ping").debug(ThreadLimit.failure(e).getMessage());
+            return CompletableFuture.runAsync(request, Runnable::run);
+        }
     }
 
     /** Spreads the attempts over the whole time that is allowed. */
