@@ -16,6 +16,9 @@ import picocli.CommandLine.ParseResult;
 final class ResultOutput {
     private static final Set<String> LISTINGS =
             Set.of("lbmanager plan", "lbmanager status", "clustercron jobs", "clustercron history");
+    /** A user's own script can give the options below another meaning. */
+    private static final Set<String> TOOLS = Set.of("clustercron", "elb-presence", "etcd-aws-cluster", "lbmanager");
+
     private static final List<String> PREVIEWS = List.of("--dry-run", "--explain");
     private static final List<String> VERDICTS = List.of("--check", "--check-unit", "--status");
 
@@ -36,16 +39,18 @@ final class ResultOutput {
         return code >= ExitCode.USAGE ? code : ExitCode.CONFIG;
     }
 
-    private static boolean isResult(ParseResult parsed) {
+    static boolean isResult(ParseResult parsed) {
         if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
             return true;
         }
         if (parsed.hasSubcommand()) {
             return isResult(parsed.subcommand());
         }
-        return VERDICTS.stream().noneMatch(parsed::hasMatchedOption)
+        return TOOLS.contains(parsed.commandSpec().root().name())
+                && VERDICTS.stream().noneMatch(parsed::hasMatchedOption)
                 && (LISTINGS.contains(parsed.commandSpec().qualifiedName())
-                        || PREVIEWS.stream().anyMatch(parsed::hasMatchedOption));
+                        || PREVIEWS.stream()
+                                .anyMatch(name -> Boolean.TRUE.equals(parsed.<Object>matchedOptionValue(name, false))));
     }
 
     /** Returns true if the reader has left, as {@code head} does, or if the caller has closed stdout. */
