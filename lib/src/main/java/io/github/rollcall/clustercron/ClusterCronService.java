@@ -117,6 +117,8 @@ public final class ClusterCronService {
                 return onError(e, () -> runAsMaster("an unknown instance"));
             }
             return act(self, elector.elect(self, Elector.USUAL_RETRY));
+        } finally {
+            command.awaitCleanUp();
         }
     }
 

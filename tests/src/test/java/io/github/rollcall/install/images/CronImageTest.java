@@ -110,6 +110,29 @@ class CronImageTest {
     }
 
     @Test
+    void aStoppedRunIsRecordedBeforeTheWait() {
+        String script = "trap '' TERM; sleep 100000 & trap - TERM; kill $PPID; wait";
+        try (EtcdServer etcd = EtcdServer.start()) {
+            String endpoints = "--endpoints=" + etcd.url();
+            try (Container job = host.start(tool("-d", "--init")
+                    .args(endpoints, "-v", "--job=report", "--slot=1d", PATIENT, "elb", web, "sh", "-c", script))) {
+                job.awaitLog("keeping the container running");
+
+                assertThat(tool("--rm").args(endpoints, "jobs").run().out()).contains("exit 143");
+            }
+        }
+    }
+
+    @Test
+    void afterCtrlCTheBackgroundProcessesThatIgnoreItAreNotAwaited() {
+        Run run = tool("--rm", "--init")
+                .args(PATIENT, "elb", web, "sh", "-c", "trap '' INT; sleep 100000 & trap - INT; kill -INT $PPID; wait")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(130);
+    }
+
+    @Test
     void aJobThatNobodyStoppedDoesNotWaitForItsBackgroundProcess() {
         Run run = tool("--rm")
                 .args(PATIENT, "elb", web, "sh", "-c", "sleep 100000 & kill $$")

@@ -30,6 +30,8 @@ public final class CommandRunner {
 
     private static final Duration POLL = Duration.ofSeconds(1);
 
+    private record StoppedRun(RunProcesses processes, long begin) {}
+
     private final CommandSettings settings;
     private final List<String> command;
     private final Optional<Slot> slot;
@@ -41,6 +43,7 @@ public final class CommandRunner {
     private volatile @Nullable RunProcesses processes;
     private volatile @Nullable ChildProcess child;
     private boolean hasTimedOut;
+    private Optional<StoppedRun> stoppedRun = Optional.empty();
 
     /**
      * Creates a runner and subscribes it to signals.
@@ -112,6 +115,7 @@ public final class CommandRunner {
         if (shutdown.isRequested()) {
             // A signal between two attempts also stops what the earlier attempts left running.
             awaitLeftovers(all, begin);
+            stoppedRun = Optional.of(new StoppedRun(all, begin));
         }
         // The run is over, so a later signal must not reach a daemon that it has started.
         processes = null;
@@ -242,22 +246,30 @@ public final class CommandRunner {
         }
     }
 
-    /**
-     * Waits until a stopped run has no process left, if the run holds a lock, or if the exit of a container would kill the processes
-     * during their clean-up. The timeout still applies.
-     */
+    /** Waits until a stopped run has no process left, if the run holds a lock. */
     private void awaitLeftovers(RunProcesses all, long begin) {
-        boolean holdsLock = settings.has(Feature.EXCLUSIVE);
-        // If only the command was killed, its background processes got no signal, and they may never exit.
-        boolean isContainerStopping = shutdown.isRequested() && ContainerProcess.isMain();
-        if (!(holdsLock || isContainerStopping) || all.endWithin(POLL)) {
+        if (settings.has(Feature.EXCLUSIVE)) {
+            awaitExit(all, begin, "keeping the lock");
+        }
+    }
+
+    /**
+     * Waits for the processes of a run that SIGTERM has stopped, if the exit of a container would kill them during their clean-up.
+     * Call this after the result is recorded, because Docker may kill the container meanwhile.
+     */
+    public void awaitCleanUp() {
+        // A shell's background processes ignore SIGINT, and no timeout of Docker follows Ctrl-C.
+        if (shutdown.signal().equals(Optional.of("TERM")) && ContainerProcess.isMain()) {
+            stoppedRun.ifPresent(run -> awaitExit(run.processes(), run.begin(), "keeping the container running"));
+        }
+    }
+
+    /** The timeout still applies during this wait. */
+    private void awaitExit(RunProcesses all, long begin, String meanwhile) {
+        if (all.endWithin(POLL)) {
             return;
         }
-        if (holdsLock) {
-            log.warn("keeping the lock until the remaining processes of the run have exited");
-        } else {
-            log.info("keeping the container running until the remaining processes of the run have exited");
-        }
+        log.warn(meanwhile + " until the remaining processes of the run have exited");
         while (!all.endWithin(POLL) && !Thread.currentThread().isInterrupted()) {
             if (hasTimedOut) {
                 all.signal("KILL");
