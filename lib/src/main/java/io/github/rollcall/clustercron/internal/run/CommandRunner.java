@@ -8,6 +8,7 @@ import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -194,8 +196,16 @@ public final class CommandRunner {
      * @throws RollcallException if the command was not started
      */
     private int attempt(RunProcesses all, long begin) {
-        ChildProcess process = start(all);
-        List<OutputPump> pumps = settings.has(Feature.KEEP_OUTPUT) ? pumpOutput(process.process()) : List.of();
+        CompletableFuture<Optional<Process>> started = new CompletableFuture<>();
+        List<OutputPump> pumps = settings.has(Feature.KEEP_OUTPUT) ? pumpOutput(started) : List.of();
+        ChildProcess process;
+        try {
+            process = start(all);
+            started.complete(Optional.of(process.process()));
+        } finally {
+            // If the command was not started, this ends the pumps.
+            started.complete(Optional.empty());
+        }
         long attemptBegin = time.nanoTime();
         CompletableFuture<Integer> ended = process.ended();
         log.info("started", "command", command.get(0), "pid", process.process().pid());
@@ -228,12 +238,19 @@ public final class CommandRunner {
         return started;
     }
 
-    private List<OutputPump> pumpOutput(Process process) {
+    private List<OutputPump> pumpOutput(CompletableFuture<Optional<Process>> process) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         boolean isShown = settings.has(Feature.SHOW_OUTPUT);
         return List.of(
-                OutputPump.start(process.getInputStream(), tail::appendOutput, isShown ? System.out : nowhere),
-                OutputPump.start(process.getErrorStream(), tail::appendError, isShown ? System.err : nowhere));
+                OutputPump.start(
+                        stream(process, Process::getInputStream), tail::appendOutput, isShown ? System.out : nowhere),
+                OutputPump.start(
+                        stream(process, Process::getErrorStream), tail::appendError, isShown ? System.err : nowhere));
+    }
+
+    private static CompletableFuture<InputStream> stream(
+            CompletableFuture<Optional<Process>> process, Function<Process, InputStream> which) {
+        return process.thenApply(started -> started.map(which).orElseGet(InputStream::nullInputStream));
     }
 
     private void stopAfterTimeout(RunProcesses all) {

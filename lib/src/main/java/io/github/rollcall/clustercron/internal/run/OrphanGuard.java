@@ -80,10 +80,26 @@ final class OrphanGuard {
         builder.environment().clear();
         builder.environment().put("PATH", "/usr/bin:/bin");
         try {
-            return new OrphanGuard(builder.start().getOutputStream());
+            OrphanGuard guard = new OrphanGuard(builder.start().getOutputStream());
+            prepareReaper();
+            return guard;
         } catch (IOException e) {
             warn(e);
             return none();
+        }
+    }
+
+    /**
+     * Leaves an idle thread in the pool with which the JDK waits for processes. The JDK would otherwise start that thread after the
+     * command, which may have used up the limit on threads by then. The command would then run without this guard.
+     */
+    private static void prepareReaper() {
+        try {
+            new ProcessBuilder("/bin/sh", "-c", ":").start().waitFor();
+        } catch (IOException e) {
+            Log.of("clustercron").debug("cannot start a shell: " + RollcallException.reason(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

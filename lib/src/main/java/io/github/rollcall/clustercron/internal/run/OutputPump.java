@@ -28,10 +28,12 @@ final class OutputPump {
 
     private OutputPump() {}
 
-    static OutputPump start(InputStream source, ObjIntConsumer<byte[]> tail, PrintStream destination) {
+    /** Call this before the command starts, because the command can use up the limit on threads. The source must be completed. */
+    static OutputPump start(
+            CompletableFuture<InputStream> source, ObjIntConsumer<byte[]> tail, PrintStream destination) {
         OutputPump pump = new OutputPump();
         new DaemonThreads("output")
-                .newThread(() -> pump.copy(source, tail, destination))
+                .newThread(() -> pump.copy(source.join(), tail, destination))
                 .start();
         return pump;
     }

@@ -8,6 +8,7 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A reader that stops reading the job's output must not keep the run, and with it the job's lock, alive. */
@@ -17,7 +18,9 @@ class StalledOutputTest {
         try (PipedInputStream neverRead = new PipedInputStream(16)) {
             PrintStream destination = new PrintStream(new PipedOutputStream(neverRead));
             OutputPump pump = OutputPump.start(
-                    new ByteArrayInputStream(new byte[1_000]), new OutputTail()::appendOutput, destination);
+                    CompletableFuture.completedFuture(new ByteArrayInputStream(new byte[1_000])),
+                    new OutputTail()::appendOutput,
+                    destination);
 
             assertTimeoutPreemptively(Duration.ofMinutes(1), () -> pump.drain(Duration.ofMillis(100)));
         }
