@@ -5,7 +5,6 @@ import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.AwsFiles;
 import io.github.rollcall.aws.internal.credentials.SdkProfileGuard;
 import io.github.rollcall.aws.internal.credentials.StandardEndpoints;
-import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.internal.HeapLimit;
 import io.github.rollcall.tool.internal.TlsSockets;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -47,13 +45,6 @@ final class ClientFactory {
 
     /** An attempt is aborted if it cannot send any of its body for this long, or for the timeout if that is longer. */
     private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
-
-    /**
-     * Times the attempts of all clients. The SDK would start five threads for each client, one per call. If such a thread is
-     * refused, the call fails, and its timer later interrupts the caller.
-     */
-    private static final ScheduledThreadPoolExecutor TIMERS =
-            new ScheduledThreadPoolExecutor(5, new DaemonThreads("aws-timer"));
 
     private final AwsClients.Settings settings;
     private final AwsConfiguration configuration;
@@ -100,7 +91,7 @@ final class ClientFactory {
             Optional<URI> endpoint,
             AwsCredentialsProvider credentials,
             List<ExecutionInterceptor> interceptors) {
-        TIMERS.prestartAllCoreThreads();
+        AttemptTimers.SHARED.prestartCoreThread();
         return AwsErrors.configuring(() -> SdkProfileGuard.build(() -> {
             checkProxy(service(builder), region, endpoint);
             endpoint.ifPresent(builder::endpointOverride);
@@ -113,7 +104,7 @@ final class ClientFactory {
             }
             builder.region(Region.of(region)).credentialsProvider(credentials).overrideConfiguration(c -> {
                 c.apiCallAttemptTimeout(settings.attemptTimeout().plus(OWN_WORK))
-                        .scheduledExecutorService(TIMERS)
+                        .scheduledExecutorService(AttemptTimers.SHARED)
                         .defaultProfileFile(configuration.sdkProfile())
                         .defaultProfileName("default")
                         .retryStrategy(retryStrategy())
