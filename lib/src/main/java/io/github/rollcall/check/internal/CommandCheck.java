@@ -3,9 +3,11 @@ package io.github.rollcall.check.internal;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.internal.SearchPath;
+import io.github.rollcall.tool.internal.ShellText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks that a command could be started, without running it. */
@@ -22,10 +24,11 @@ public final class CommandCheck {
             return Finding.notChecked("the name or PATH is not valid in this locale");
         }
         if (found.isEmpty()) {
+            Optional<ShellText> text = ShellText.of(name, SearchPath.of(System.getenv()));
             return Finding.failed(
                     ExitCode.CONFIG,
-                    Printable.quote(name) + ": no such command",
-                    "install it, or give its absolute path");
+                    Printable.quote(text.map(ShellText::shown).orElse(name)) + ": no such command",
+                    text.isPresent() ? ShellText.REMEDY : "install it, or give its absolute path");
         }
         return found.stream()
                 .filter(SearchPath::isExecutable)
