@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class LbManagerRemediesTest extends LbManagerScene {
     private static final String WITH_SETTINGS =
-            "systemd-run --quiet --pipe --collect -p EnvironmentFile=/etc/default/lbmanager lbmanager ";
+            "systemd-run --quiet --pipe --collect -p EnvironmentFile=-/etc/default/lbmanager lbmanager ";
 
     private final Alerts alerts = new Alerts();
     private final String[] members = instances(4);
