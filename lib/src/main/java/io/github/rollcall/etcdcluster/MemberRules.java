@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
@@ -93,7 +94,7 @@ final class MemberRules {
     static Optional<Decision> unusableResponses(ClusterView view) {
         if (view.clusterIds().size() > 1) {
             return Optional.of(new Decision.Refuse("two clusters respond: " + view.findings()
-                    + "; determine which cluster is correct, and stop the other"));
+                    + "; each cluster may have writes that the other lacks; see " + Runbooks.TROUBLESHOOTING));
         }
         if (view.mostUpToDateMember() != null) {
             return Optional.empty();
