@@ -1,8 +1,8 @@
 package io.github.rollcall.etcdcluster;
 
-import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Done;
