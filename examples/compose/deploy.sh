@@ -163,22 +163,28 @@ is_gone() {
   esac
 }
 
-# Succeeds if the service, its networks and its volumes are the same with a further file. The first argument is Compose's
-# variable for that kind of file.
-has_no_effect() {
-  option=--env-file
-  [ "$1" != COMPOSE_FILE ] || option=--file
-  missing=$(path_in "$new_folder" "$2")
-  [ -e "$missing" ] || missing=$(path_in "$old_folder" "$2")
+# Succeeds if the files of an old replica configure the service, its networks and its volumes as the new files do.
+has_same_configuration() {
+  replica=$1
   set --
-  while IFS= read -r used; do
-    used=$(path_in "$new_folder" "$used")
-    [ ! -f "$used" ] || set -- "$@" "$option" "$used"
-  done <<END
-$new_files
+  for kind in config_files:--file environment_file:--env-file; do
+    while IFS= read -r used; do
+      if [ -z "$used" ] || is_gone "$used"; then continue; fi
+      path=$(path_in "$new_folder" "$used")
+      [ -e "$path" ] || path=$(path_in "$old_folder" "$used")
+      set -- "$@" "${kind#*:}" "$path"
+    done <<END
+$(relative_files "$(label "project.${kind%:*}" "$replica")" "$old_folder")
 END
-  without=$(docker compose config "$service" 2>/dev/null </dev/null) &&
-    with=$(docker compose "$@" "$option" "$missing" config "$service" 2>/dev/null </dev/null) && [ "$with" = "$without" ]
+  done
+  with_new=$(docker compose config "$service" 2>/dev/null </dev/null) &&
+    with_old=$(docker compose "$@" config "$service" 2>/dev/null </dev/null) &&
+    [ "$(without_extensions "$with_old")" = "$(without_extensions "$with_new")" ]
+}
+
+# Prints a configuration without its top-level x- keys, which configure nothing.
+without_extensions() {
+  printf '%s\n' "$1" | awk '/^[^ ]/ { is_extension = /^x-/ } !is_extension'
 }
 
 # Succeeds if the user has chosen the new replicas' files with this variable.
@@ -213,10 +219,10 @@ require_same_files() {
       if [ -z "$file" ] || printf '%s\n' "$new_files" "$shared_files" "$reported" | grep -qxF -e "$file"; then continue; fi
       problem="the old replicas were configured from $file, but the new replicas are not"
       if is_gone "$file"; then
-        say "warning: $problem; that file no longer exists"
+        say "warning: $problem; that file no longer exists in this release"
       elif is_chosen "$2"; then
         say "warning: $problem; $2 does not name that file"
-      elif ! has_no_effect "$2" "$file"; then
+      elif ! has_same_configuration "$container"; then
         roll_back "$problem; name all files of $service in $2, as in $refusals" 78
       fi
       reported=$(printf '%s\n' "$reported" "$file")

@@ -198,6 +198,18 @@ class ComposeFilesTest {
         assertThat(containers("label=stage=production")).hasSize(1).isEqualTo(containers());
     }
 
+    /** The missing file sets nothing, but naming it kept Compose from reading the development settings. */
+    @Test
+    void aFileThatReplacedTheDefaultFileIsRefused() throws IOException {
+        Path release = release("1");
+        Files.writeString(release.resolve("live.env"), "OTHER=1\n");
+        Files.writeString(release.resolve(".env"), "STAGE=test\n");
+        List<String> old = start(release, "docker compose --env-file live.env up --detach");
+
+        assertThat(run(release, DEPLOY, 78).err()).contains("from live.env,");
+        assertThat(containers()).isEqualTo(old);
+    }
+
     /** The service's own settings are the same without the file, but it would mount another volume. */
     @Test
     void aMissingFileThatOnlyRenamesAVolumeIsRefused() throws IOException {
