@@ -158,7 +158,6 @@ class ThreadLimitTest extends ElbPresenceScene {
         HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext("/", request -> {
             pings.add(request.getRequestURI().getPath());
-            request.getResponseHeaders().add("Connection", "close");
             request.sendResponseHeaders(200, -1);
             request.close();
         });

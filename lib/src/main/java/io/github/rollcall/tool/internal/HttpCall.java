@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.NullMarked;
@@ -138,20 +137,23 @@ public final class HttpCall {
         Map<String, List<String>> responseHeaders = http.getHeaderFields();
         CompletableFuture<byte[]> content = new CompletableFuture<>();
         // The timeout of a connection cannot be shortened once it is open.
-        new DaemonThreads("http-body")
-                .newThread(() -> {
-                    try {
-                        content.complete(readIfPossible(http, status));
-                    } finally {
-                        http.disconnect();
-                    }
-                })
-                .start();
-        return new HttpReply(
-                status,
-                responseHeaders,
-                content.completeOnTimeout(new byte[0], bodyTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .join());
+        Thread reader = new DaemonThreads("http-body").newThread(() -> {
+            try {
+                content.complete(readIfPossible(http, status));
+            } finally {
+                http.disconnect();
+            }
+        });
+        try {
+            reader.start();
+            Timeline.system().await(bodyTimeout, content);
+        } catch (OutOfMemoryError e) {
+            http.disconnect();
+            if (!ThreadLimit.isCauseOf(e)) {
+                throw e;
+            }
+        }
+        return new HttpReply(status, responseHeaders, content.getNow(new byte[0]));
     }
 
     private HttpURLConnection open() throws IOException {

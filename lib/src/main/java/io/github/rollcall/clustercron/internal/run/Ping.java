@@ -153,6 +153,9 @@ public final class Ping implements RunListener {
             checkAccepted(send(signal, body));
         } catch (IOException e) {
             throw new RollcallException(ExitCode.UNAVAILABLE, reason(e));
+        } catch (OutOfMemoryError e) {
+            // The JDK starts a thread for a connection that the server keeps open.
+            throw ThreadLimit.failure(e);
         } catch (RollcallException e) {
             throw e;
         } catch (RuntimeException e) {
