@@ -196,6 +196,9 @@ public final class CommandRunner {
      * @throws RollcallException if the command was not started
      */
     private int attempt(RunProcesses all, long begin) {
+        if (settings.has(Feature.EXCLUSIVE)) {
+            OrphanGuard.prepareReaper();
+        }
         CompletableFuture<Optional<Process>> started = new CompletableFuture<>();
         List<OutputPump> pumps = settings.has(Feature.KEEP_OUTPUT) ? pumpOutput(started) : List.of();
         ChildProcess process;

@@ -80,9 +80,7 @@ final class OrphanGuard {
         builder.environment().clear();
         builder.environment().put("PATH", "/usr/bin:/bin");
         try {
-            OrphanGuard guard = new OrphanGuard(builder.start().getOutputStream());
-            prepareReaper();
-            return guard;
+            return new OrphanGuard(builder.start().getOutputStream());
         } catch (IOException e) {
             warn(e);
             return none();
@@ -92,8 +90,9 @@ final class OrphanGuard {
     /**
      * Leaves an idle thread in the pool with which the JDK waits for processes. The JDK would otherwise start that thread after the
      * command, which may have used up the limit on threads by then. The command would then run without this guard.
+     * Call this before each attempt, because an idle thread ends after a minute.
      */
-    private static void prepareReaper() {
+    static void prepareReaper() {
         try {
             new ProcessBuilder("/bin/sh", "-c", ":").start().waitFor();
         } catch (IOException e) {
