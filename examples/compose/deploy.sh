@@ -179,12 +179,15 @@ END
   done
   with_new=$(docker compose config "$service" 2>/dev/null </dev/null) &&
     with_old=$(docker compose "$@" config "$service" 2>/dev/null </dev/null) &&
-    [ "$(without_extensions "$with_old")" = "$(without_extensions "$with_new")" ]
+    [ "$(own_settings "$with_old")" = "$(own_settings "$with_new")" ]
 }
 
-# Prints a configuration without its top-level x- keys, which configure nothing.
-without_extensions() {
-  printf '%s\n' "$1" | awk '/^[^ ]/ { is_extension = /^x-/ } !is_extension'
+# Prints a configuration without the service's dependencies, which this script does not change, and without top-level x- keys.
+own_settings() {
+  printf '%s\n' "$1" | awk -v service="$service" '
+    /^[^ ]/ { section = $1; is_other = /^x-/ }
+    /^  [^ ]/ && section == "services:" { name = $1; gsub(/["\047]/, "", name); is_other = name != service ":" }
+    !is_other'
 }
 
 # Succeeds if the user has chosen the new replicas' files with this variable.

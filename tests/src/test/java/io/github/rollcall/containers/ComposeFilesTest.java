@@ -190,12 +190,16 @@ class ComposeFilesTest {
     @Test
     void aMissingFileIsRefusedOnlyIfItChangesTheService() throws IOException {
         Path release = release("1");
-        Files.writeString(release.resolve("live.yaml"), "services: {other: {image: x, profiles: [never]}}\n");
+        Files.writeString(
+                release.resolve("compose.yaml"),
+                COMPOSE_YAML + "    depends_on: [db]\n  db: {image: nginx:stable-alpine}\n");
+        Files.writeString(
+                release.resolve("live.yaml"), "x-size: &size large\nservices: {db: {labels: {size: *size}}}\n");
         start(release, START);
         Files.createSymbolicLink(release.resolve(".env"), Path.of("live.env"));
 
         assertThat(messages(run(release, DEPLOY, 0))).isEmpty();
-        assertThat(containers("label=stage=production")).hasSize(1).isEqualTo(containers());
+        assertThat(containers("label=stage=production")).hasSize(1).isEqualTo(containers("name=shop-api"));
     }
 
     /** The missing file sets nothing, but naming it kept Compose from reading the development settings. */
