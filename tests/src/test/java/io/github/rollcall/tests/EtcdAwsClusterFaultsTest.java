@@ -348,7 +348,7 @@ class EtcdAwsClusterFaultsTest {
         assertThat(lost.exit()).as("%s", lost).isEqualTo(65);
         assertThat(lost.err())
                 .contains("member/snap/db belongs to a member")
-                .contains("move " + node.dataDir + " away");
+                .contains("docs/etcd-recovery.md#join-as-a-new-member");
         Run apart = node.tool("--wal-dir", elsewhere.toString()).run();
         assertThat(apart.err()).contains("verdict restart");
         Files.move(elsewhere, wal);
