@@ -79,10 +79,24 @@ public final class AwsProxy implements AutoCloseable {
     /** Passes everything on again. */
     public synchronized void heal() {
         // The other stubs stay, because a call that finds no stub gets a 404.
-        faults.forEach(server::removeStub);
+        faults.forEach(this::remove);
         faults.clear();
         server.resetScenarios();
         queued.clear();
+    }
+
+    /**
+     * WireMock updates a scenario without a lock, so a call that is served while a fault is added can drop that fault from its scenario.
+     * The removal of the fault then throws, but only after the stub is gone.
+     */
+    private void remove(StubMapping fault) {
+        try {
+            server.removeStub(fault);
+        } catch (IllegalStateException e) {
+            if (server.getStubMappings().contains(fault)) {
+                throw e;
+            }
+        }
     }
 
     /** A server that implements some operations in place of moto. */
