@@ -289,6 +289,7 @@ class OperatorTest {
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
                 .contains("etcd-hosts: error: etcd at http://127.0.0.1:9 cannot be reached")
-                .hasLineCount(1);
+                .containsOnlyOnce("; retrying")
+                .hasLineCount(2);
     }
 }
