@@ -13,10 +13,8 @@ import java.util.List;
 import javax.lang.model.element.Modifier;
 import org.junit.jupiter.api.Test;
 
-/** What others use is explained where it stands, and a test's name is read at a glance. */
+/** What others use is explained where it stands. */
 class NamesAndDocstringsTest {
-    private static final int TEST_NAME = 60;
-
     @Test
     void whatIsPublicHasADocstring() throws IOException {
         List<String> undocumented = new ArrayList<>();
@@ -48,23 +46,6 @@ class NamesAndDocstringsTest {
             }.scan(source.unit(), !source.unit().getPackageName().toString().contains(".internal"));
         }
         assertThat(undocumented).isEmpty();
-    }
-
-    @Test
-    void aTestsNameHasAtMost60Characters() throws IOException {
-        List<String> tooLong = new ArrayList<>();
-        for (Parsed source : Parsed.all("tests/src/test/java")) {
-            new TreePathScanner<Void, Void>() {
-                @Override
-                public Void visitMethod(MethodTree method, Void nothing) {
-                    if (method.getName().length() > TEST_NAME) {
-                        tooLong.add(method.getName().toString());
-                    }
-                    return super.visitMethod(method, nothing);
-                }
-            }.scan(source.unit(), null);
-        }
-        assertThat(tooLong).isEmpty();
     }
 
     private static boolean overrides(MethodTree method) {

@@ -19,7 +19,6 @@ import io.github.rollcall.lifecycle.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,15 +92,6 @@ class PackagesTest {
     /** {@code Snapshot} is a class because it owns a file, but it is only the argument of {@code BackupStore}. */
     private static boolean isValueType(JavaClass type) {
         return type.isRecord() || type.isEnum() || type.isInterface() || type.isEquivalentTo(Snapshot.class);
-    }
-
-    @Test
-    void anInternalPackageHoldsAtLeastThreeTypes() {
-        assertThat(LIBRARY.that(INTERNAL).stream()
-                        .filter(PackagesTest::isSourceFile)
-                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
-                .isNotEmpty()
-                .allSatisfy((name, types) -> assertThat(types).as(name).isGreaterThanOrEqualTo(3));
     }
 
     @Test

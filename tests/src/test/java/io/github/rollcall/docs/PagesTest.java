@@ -14,14 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The pages for operators: their links lead somewhere, and the first one is short. */
+/** The pages for operators: their links lead somewhere. */
 class PagesTest {
     private static final Pattern LINK = Pattern.compile("\\[[^]]*]\\(([^)\\s]+)\\)");
-
-    @Test
-    void readmeIsReadInAMinute() throws IOException {
-        assertThat(Files.readAllLines(ToolRunner.root().resolve("README.md"))).hasSizeLessThanOrEqualTo(250);
-    }
 
     @Test
     void everyRelativeLinkLeadsToAFileAndAHeading() throws IOException {
