@@ -35,7 +35,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
-          sudo --set-home env CI=true "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" tests/run
+          sudo --set-home env CI=true "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" tests/run --lint-all
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

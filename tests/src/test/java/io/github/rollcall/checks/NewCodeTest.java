@@ -19,15 +19,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lints and type-checks every file that is not in {@code tests/lint/exempt.txt}, and shows that each check can fail. */
+/**
+ * Lints and type-checks the files in the {@link LintScope} that are not in {@code tests/lint/exempt.txt}, and shows that each check
+ * can fail.
+ */
 @Order(2)
 class NewCodeTest {
+    private final LintScope scope = LintScope.of(System.getProperties());
+
     @TempDir
     private Path folder;
 
     @Test
     void newSourcePassesErrorProneNullAwayAndXlint() throws IOException {
-        PassedFiles.check("source", CodeFiles.newSource(), files -> {
+        PassedFiles.check("source", scope.select(CodeFiles.newSource()), files -> {
             // The demo's new files use its exempt files, which are not on the tests' class path.
             try (Stream<Path> demo = Files.list(ToolRunner.root().resolve("examples/demo"))) {
                 InProcess.compile(demo.toList(), folder);
@@ -47,7 +52,8 @@ class NewCodeTest {
 
     @Test
     void newTestsPassErrorProne() throws IOException {
-        PassedFiles.check("tests", CodeFiles.newTests(), files -> assertClean(Linters.tests(files, folder)));
+        PassedFiles.check(
+                "tests", scope.select(CodeFiles.newTests()), files -> assertClean(Linters.tests(files, folder)));
     }
 
     @Test
@@ -56,12 +62,18 @@ class NewCodeTest {
         files.addAll(CodeFiles.newTests());
 
         PassedFiles.check(
-                "javadoc", Linters.withPossibleBlockTag(files), changed -> assertClean(Linters.javadoc(changed)));
+                "javadoc",
+                Linters.withPossibleBlockTag(scope.select(files)),
+                changed -> assertClean(Linters.javadoc(changed)));
     }
 
+    /** The scripts are checked together, because ShellCheck reads a sourced file only if that file is also an argument. */
     @Test
     void newShellScriptsPassShellCheck() throws IOException {
-        assertClean(Linters.shell(CodeFiles.newShellScripts()));
+        List<String> scripts = CodeFiles.newShellScripts();
+        if (!scope.select(scripts).isEmpty()) {
+            assertClean(Linters.shell(scripts));
+        }
     }
 
     /** A program that the tests' JVM writes itself sometimes fails with "Text file busy". */

@@ -19,7 +19,7 @@ final class PassedFiles {
 
     private PassedFiles() {}
 
-    /** The other tiers check every file, because a change in one file can cause a finding in another. */
+    /** The other tiers do not use earlier results, because a change in one file can cause a finding in another. */
     static void check(String name, List<String> files, Check check) throws IOException {
         Path record = ToolRunner.root().resolve("tests/target/passed-" + name + ".txt");
         Set<String> passed = Tier.current() == Tier.QUICK && Files.exists(record)
