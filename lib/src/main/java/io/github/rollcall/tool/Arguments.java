@@ -53,9 +53,10 @@ final class Arguments {
         return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
     }
 
-    /** Gives Go-style flags such as {@code -prefix} their second dash, and removes trailing carriage returns. */
+    /** Gives Go-style flags such as {@code -prefix} their second dash, and removes repeated flags and trailing carriage returns. */
     String[] normalize(String... args) {
         List<String> words = new ArrayList<>();
+        RepeatedFlags repeated = new RepeatedFlags(options);
         int positionals = 0;
         boolean acceptsOptions = true;
         int i = 0;
@@ -69,7 +70,7 @@ final class Arguments {
                 words.add(word);
             } else if (acceptsOptions && looksLikeOption(word)) {
                 String option = !isKnown(word) && options.containsKey("-" + name(word)) ? "-" + word : word;
-                words.add(option);
+                repeated.remove(option, clusterEnd(option)).ifPresent(words::add);
                 if (takesNextWord(option) && i + 1 < args.length) {
                     words.add(withoutCarriageReturn(args[++i]));
                 }

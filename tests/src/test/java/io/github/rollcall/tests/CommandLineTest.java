@@ -38,7 +38,7 @@ class CommandLineTest {
             elb-presence --elb a --region                       | --region needs a value
             elb-presence --region --elb a                       | --region needs a value
             elb-presence --elb a --region x --region y          | --region can be given only once
-            elb-presence --elb a --status --status              | --status can be given only once
+            elb-presence --elb a --status --status=false        | --status can be given only once
             elb-presence --elb a --dry-run=maybe                | --dry-run is 'maybe': expected no value
             elb-presence --elb a --aws-retries 99999999999      | out of range
             etcd-presence web                                   | unexpected argument 'web'
