@@ -51,13 +51,19 @@ class ThrottledFleetTest {
         return line.options;
     }
 
+    static JobStorage inEtcd(Supplier<EtcdConnection> etcd) {
+        return new StoreOptions().storage(etcd, () -> {
+            throw new AssertionError("etcd needs no AWS client");
+        });
+    }
+
     private int run(int throttled, Shutdown shutdown, String... options) {
         return run(() -> answer(throttled), shutdown, options);
     }
 
     private int run(Supplier<List<MemberHealth>> health, Shutdown shutdown, String... options) {
         InstanceIdentity self = new InstanceIdentity(instance, "10.0.0.1", "us-east-1", null);
-        return new ClusterCronService(options(options), () -> self, health, etcd, shutdown).run();
+        return new ClusterCronService(options(options), () -> self, health, inEtcd(etcd), shutdown).run();
     }
 
     private List<MemberHealth> answer(int throttled) {

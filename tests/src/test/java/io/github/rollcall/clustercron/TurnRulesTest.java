@@ -60,7 +60,7 @@ class TurnRulesTest {
                         .split(" +")),
                 identity,
                 () -> health(left.size() > 1 ? left.remove() : left.element()),
-                etcd,
+                ThrottledFleetTest.inEtcd(etcd),
                 shutdown);
     }
 

@@ -3,6 +3,7 @@ package io.github.rollcall.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
@@ -20,6 +21,9 @@ class EtcdPresenceReadinessTest extends EtcdPresenceScene {
                 new DockerContainers(docker().host(), Map.of(), Duration.ofSeconds(30)),
                 etcd().connect(),
                 ContainerWatcherTest.options("--container", web, "--root", root),
+                new DiscoveryOptions(),
+                new IdentityOptions(),
+                new DrainOptions(),
                 Monitoring.none(),
                 shutdown);
         closed(() -> shutdown.request("the end of the test"));

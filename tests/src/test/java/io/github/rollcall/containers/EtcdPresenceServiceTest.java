@@ -2,6 +2,7 @@ package io.github.rollcall.containers;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Durations;
@@ -32,6 +33,9 @@ class EtcdPresenceServiceTest {
                 new DockerContainers("tcp://127.0.0.1:1", Map.of(), TIMEOUT),
                 options.etcd.connect(TIMEOUT),
                 ContainerWatcherTest.options("--container", "web", "--stop-timeout", Durations.format(TIMEOUT)),
+                new DiscoveryOptions(),
+                new IdentityOptions(),
+                new DrainOptions(),
                 Monitoring.none(),
                 // What its thread comes to when etcd does not answer.
                 new Shutdown(

@@ -133,7 +133,7 @@ final class DependencyProbe extends Tool implements Monitored {
                     null,
                     System::nanoTime);
             new EtcdClusterService(cluster, etcd, null, groups, Duration.ofMinutes(1), Shutdown.byCode())
-                    .run(EtcdClusterService.Mode.CLIENT, new StartupPatience())
+                    .run(EtcdClusterService.Mode.CLIENT, new StartupPatience(), null)
                     .writeTo(null);
             return ExitCode.OK;
         }

@@ -67,7 +67,7 @@ class WithoutAwsTest extends ClusterScene {
     private List<String> run(Mode mode, InstanceIdentity me, Duration silence) {
         return new EtcdClusterService(
                         options, new EtcdOptions(), me, groups(silence), Duration.ofMinutes(1), clock.shutdown())
-                .run(mode, new StartupPatience())
+                .run(mode, new StartupPatience(), null)
                 .lines();
     }
 
@@ -92,7 +92,8 @@ class WithoutAwsTest extends ClusterScene {
         EtcdClusterService service =
                 new EtcdClusterService(options, new EtcdOptions(), ME, paused, Duration.ofMinutes(1), clock.shutdown());
 
-        assertThatThrownBy(() -> service.run(Mode.START, new StartupPatience())).hasMessageContaining("out of date");
+        assertThatThrownBy(() -> service.run(Mode.START, new StartupPatience(), null))
+                .hasMessageContaining("out of date");
     }
 
     @Test

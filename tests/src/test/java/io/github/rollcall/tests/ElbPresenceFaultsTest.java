@@ -23,6 +23,7 @@ import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
@@ -418,7 +419,8 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
                 new AwsClients.Settings(Moto.REGION, aws.url(), Duration.ofSeconds(5), 2),
                 new InstanceMetadataClient(Map.of("AWS_EC2_METADATA_DISABLED", "true")),
                 Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test"));
-        ElbPresenceService service = new ElbPresenceService(clients, identity, new TimingOptions(), shutdown);
+        ElbPresenceService service =
+                new ElbPresenceService(clients, identity, new TimingOptions(), shutdown, Lifecycle.none());
         service.add(List.of("web"), List.of());
         return service;
     }

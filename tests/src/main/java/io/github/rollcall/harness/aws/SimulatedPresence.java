@@ -1,6 +1,7 @@
 package io.github.rollcall.harness.aws;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.elbpresence.ElbPresenceService;
 import io.github.rollcall.elbpresence.TimingOptions;
@@ -122,7 +123,8 @@ public final class SimulatedPresence {
             ElbPresenceService service = service(instance, lifecycle, run);
             service.add(options.elbs, options.groups.stream().map(Ref::parse).toList());
             if (options.isEverywhere) {
-                service.addEverywhere(Optional::empty);
+                service.addEverywhere(
+                        CommandLine.populateCommand(new IdentityOptions(), "--instance-id", instance.id()));
             }
             return mode.applyAsInt(service);
         });
