@@ -65,11 +65,6 @@ class Prober implements AutoCloseable {
         MEMBER_LIST
     }
 
-    /** Creates a prober that needs the status of each member. */
-    Prober(EtcdOptions etcd, PeerTls tls, Duration timeout) {
-        this(etcd, tls, timeout, Need.STATUS);
-    }
-
     /**
      * Creates a prober.
      *

@@ -19,12 +19,12 @@ class LeasedLockTest extends EtcdScene {
 
     private final EtcdConnection etcd = connect(Duration.ofSeconds(60), etcd().url());
 
-    private boolean canWrite(LeasedLock lock) {
-        return lock.fence(etcd.transaction()).put("/data", "x").commit().succeeded();
+    private String holder() {
+        return etcd.get(KEY).map(EtcdEntry::value).orElse("nobody");
     }
 
     @Test
-    void hasOneHolderAndFencesThePreviousOne() {
+    void hasOneHolder() {
         LeasedLock first = new LeasedLock(etcd, KEY, "first", LONG);
         LeasedLock second = new LeasedLock(etcd, KEY, "second", LONG);
 
@@ -32,11 +32,10 @@ class LeasedLockTest extends EtcdScene {
         assertThat(first.tryAcquire()).isEqualTo(new Acquired());
         assertThat(second.tryAcquire()).isEqualTo(new HeldBy("first"));
         assertThat(second.isHeld()).isFalse();
-        assertThat(canWrite(first)).isTrue();
-        assertThat(canWrite(second)).isFalse();
+        assertThat(holder()).isEqualTo("first");
 
         assertThat(second.tryAcquire("first"::equals)).isEqualTo(new Acquired());
-        assertThat(canWrite(first)).isFalse();
+        assertThat(holder()).isEqualTo("second");
         first.release();
         assertThat(etcd.get(KEY).map(EtcdEntry::value)).contains("second");
 
@@ -82,7 +81,7 @@ class LeasedLockTest extends EtcdScene {
 
         lock.keepRenewed(outcome -> {});
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> lock.isHeld() && canWrite(lock));
+        await().atMost(Duration.ofSeconds(60)).until(() -> lock.isHeld() && holder().equals("first"));
         lock.release();
     }
 }

@@ -30,18 +30,18 @@ class LockRulesTest extends SimulatedEtcd {
         return lock;
     }
 
-    private boolean mayWrite(LeasedLock lock) {
-        return lock.fence(etcd.transaction()).put("/data", "").commit().succeeded();
+    private String holder() {
+        return etcd.get(KEY).map(EtcdEntry::value).orElse("nobody");
     }
 
     @Test
-    void onlyTheHolderMayWriteUntilItReleases() {
+    void theHolderKeepsTheLockUntilItReleases() {
         LeasedLock second = lock("second");
-        assertThat(mayWrite(second)).isFalse();
+        assertThat(second.isHeld()).isFalse();
         LeasedLock first = held("first");
         assertThat(second.tryAcquire()).isEqualTo(new HeldBy("first"));
-        assertThat(List.of(first.isHeld(), mayWrite(first))).containsOnly(true);
-        assertThat(List.of(second.isHeld(), mayWrite(second))).containsOnly(false);
+        assertThat(first.isHeld()).isTrue();
+        assertThat(second.isHeld()).isFalse();
 
         second.release();
         assertThat(etcd.get(KEY).map(EtcdEntry::value)).contains("first");
@@ -59,15 +59,15 @@ class LockRulesTest extends SimulatedEtcd {
         assertThat(second.tryAcquire()).isEqualTo(new HeldBy("first"));
         pass(9);
         assertThat(second.tryAcquire()).isEqualTo(ACQUIRED);
-        assertThat(mayWrite(first)).isFalse();
+        assertThat(holder()).isEqualTo("second");
         assertThat(first.tryAcquire()).isEqualTo(new HeldBy("second"));
     }
 
     @Test
-    void takingAnAbandonedLockFencesItsHolder() {
+    void theHolderOfAnAbandonedLockLosesIt() {
         LeasedLock first = held("first");
         assertThat(lock("second").tryAcquire("first"::equals)).isEqualTo(ACQUIRED);
-        assertThat(mayWrite(first)).isFalse();
+        assertThat(holder()).isEqualTo("second");
         assertThat(first.tryAcquire()).isEqualTo(new HeldBy("second"));
         assertThat(first.isHeld()).isFalse();
     }
@@ -87,7 +87,7 @@ class LockRulesTest extends SimulatedEtcd {
         assertThat(lock.isHeld()).isFalse();
         assertThat(lock.tryAcquire()).isEqualTo(ACQUIRED);
         assertThat(count("Txn")).as("the key is not written again").isEqualTo(2);
-        assertThat(mayWrite(lock)).isTrue();
+        assertThat(holder()).isEqualTo("first");
     }
 
     @Test
@@ -99,7 +99,8 @@ class LockRulesTest extends SimulatedEtcd {
         pass(11);
         assertThat(lock.tryAcquire()).isEqualTo(ACQUIRED);
         pass(19);
-        assertThat(List.of(lock.isHeld(), mayWrite(lock))).containsOnly(true);
+        assertThat(lock.isHeld()).isTrue();
+        assertThat(holder()).isEqualTo("first");
     }
 
     @Test

@@ -105,7 +105,7 @@ abstract class ClusterScene {
 
     /** Returns an observer of {@link #A} that opens no connection. It finds the last of {@link #probes} for each name. */
     ClusterObserver scriptedObserver() {
-        Prober prober = new Prober(new EtcdOptions(), null, Duration.ZERO) {
+        Prober prober = new Prober(new EtcdOptions(), null, Duration.ZERO, Prober.Need.STATUS) {
             @Override
             List<ProbeResult> probe(List<Place> places, String ownOffer) {
                 places.forEach(place -> probed.add(place.who()));

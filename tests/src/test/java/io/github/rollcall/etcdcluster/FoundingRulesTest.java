@@ -208,7 +208,7 @@ class FoundingRulesTest extends ClusterScene {
         clock.sleep(Duration.ofSeconds(3));
         assertThat(chooser.recent(view(A))).isEqualTo(new Origin.Empty());
         clock.sleep(Duration.ofSeconds(1));
-        assertThat(chooser.recent(view(A))).isEqualTo(new Origin.FromBackup(backup, bump));
+        assertThat(chooser.recent(view(A))).isEqualTo(new Origin.FromBackup(backup, bump, 1));
     }
 
     @Test
@@ -216,7 +216,7 @@ class FoundingRulesTest extends ClusterScene {
         Backup backup = backupOf("etcd", 7);
         bump = 0;
         restore(backup.key());
-        assertThat(chooser.fresh(view(A))).isEqualTo(new Origin.FromBackup(backup, 0));
+        assertThat(chooser.fresh(view(A))).isEqualTo(new Origin.FromBackup(backup, 0, 1));
         restore("etcd/missing.db");
         assertThat(chooser.fresh(view(A)))
                 .isInstanceOf(Origin.Blocked.class)
@@ -231,7 +231,7 @@ class FoundingRulesTest extends ClusterScene {
         Backup newer = backupOf(group, clusterId);
         restore(named.key());
         String log = InProcess.logOf(() -> chooser.fresh(view(A)));
-        assertThat(chooser.current()).isEqualTo(new Origin.FromBackup(named, bump));
+        assertThat(chooser.current()).isEqualTo(new Origin.FromBackup(named, bump, 1));
         assertThat(log.contains(newer.key())).as(log).isEqualTo(warns);
 
         restore(newer.key());
@@ -371,7 +371,9 @@ class FoundingRulesTest extends ClusterScene {
         restore(backup.key());
         assertThat(chooser.fresh(view(A))).isEqualTo(origin);
         bump = RestoreCommand.REVISION_BUMP - bump;
-        assertThat(chooser.fresh(view(A))).as("another version of etcd").isEqualTo(new Origin.FromBackup(backup, bump));
+        assertThat(chooser.fresh(view(A)))
+                .as("another version of etcd")
+                .isEqualTo(new Origin.FromBackup(backup, bump, 1));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -380,6 +382,6 @@ class FoundingRulesTest extends ClusterScene {
         Backup backup = store.add(TAKEN, 7, 1_000_000_000, Provenance.NONE);
         store.add(TAKEN, 8, highest, Provenance.NONE);
         restore(backup.key());
-        assertThat(chooser.fresh(view(A))).isEqualTo(new Origin.FromBackup(backup, billions * bump));
+        assertThat(chooser.fresh(view(A))).isEqualTo(new Origin.FromBackup(backup, billions * bump, 1));
     }
 }

@@ -27,7 +27,7 @@ class ProberTest {
     private ProbeResult probe(String user, Place place) {
         EtcdOptions options = new EtcdOptions();
         options.readEnvironment(Map.of("ETCDCTL_USER", user));
-        try (Prober prober = new Prober(options, null, timeout)) {
+        try (Prober prober = new Prober(options, null, timeout, Prober.Need.STATUS)) {
             return prober.probe(List.of(place), null).get(0);
         }
     }
@@ -77,7 +77,7 @@ class ProberTest {
     /** It took a connection just before. */
     @Test
     void aPeerPortThatHasClosedSinceIsNoOtherProgram() {
-        try (Prober prober = new Prober(null, null, timeout)) {
+        try (Prober prober = new Prober(null, null, timeout, Prober.Need.STATUS)) {
             Port port = prober.askPeer(URI.create("http://127.0.0.1:" + Servers.freePort()));
 
             assertThat(port).isEqualTo(Port.unanswered(PortState.REFUSED));

@@ -68,18 +68,18 @@ class RestoreRulesTest extends ClusterScene {
         stored.addAll(0, List.of(behind, foreign, ahead, beforeReset));
         group(A);
 
-        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(ahead, BUMP));
+        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(ahead, BUMP, 1));
 
         // A cluster that is created again at the same addresses has the same ID, and starts at a low revision.
         Backup confirmed = new Backup("etcd/confirmed.db", Instant.ofEpochSecond(1001), 7, 2, "3.5.16", "08", 20_512);
         stored.add(0, confirmed);
 
-        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(confirmed, BUMP));
+        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(confirmed, BUMP, 1));
 
         Backup last = new Backup("etcd/c_noquorum.db", Instant.ofEpochSecond(1002), 7, 50, "3.5.16", "09", 20_512);
         stored.add(0, last);
 
-        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(last, BUMP));
+        assertThat(chooser().fresh(view(A))).isEqualTo(new Origin.FromBackup(last, BUMP, 1));
     }
 
     @Test
@@ -173,7 +173,7 @@ class RestoreRulesTest extends ClusterScene {
             stored.add(NEW);
 
             assertThat(bootstrap.agree(view, view.firstList())).isFalse();
-            assertThat(chooser.current()).isEqualTo(new Origin.FromBackup(NEW, BUMP));
+            assertThat(chooser.current()).isEqualTo(new Origin.FromBackup(NEW, BUMP, 1));
         }
     }
 
@@ -212,7 +212,7 @@ class RestoreRulesTest extends ClusterScene {
     }
 
     private static String token(Backup backup, long bump) {
-        return new Origin.FromBackup(backup, bump).token(TOKEN);
+        return new Origin.FromBackup(backup, bump, 1).token(TOKEN);
     }
 
     static Backup backup(String digest) {

@@ -156,7 +156,7 @@ class VerdictTableTest extends ClusterScene {
                 s.noDataAt(C, A, B, C);
             }),
             new Row(0, "no etcd", "All instances confirm the same backup.", s -> {
-                s.origin = new Origin.FromBackup(RestoreRulesTest.backup("0123456789abcdef"), 0);
+                s.origin = new Origin.FromBackup(RestoreRulesTest.backup("0123456789abcdef"), 0, 1);
                 String token = s.origin.token(TOKEN);
                 s.noData(B, new BootstrapOffer(list(A, B, C), token, false));
                 s.noData(C, new BootstrapOffer(list(A, B, C), token, false));

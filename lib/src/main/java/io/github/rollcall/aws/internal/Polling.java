@@ -3,7 +3,6 @@ package io.github.rollcall.aws.internal;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -37,12 +36,11 @@ public final class Polling {
         this.random = random;
     }
 
-    /** Returns the pace for reading a state: four calls per minute, or one while AWS throttles. */
-    public static Polling ofReads() {
-        return ofReads(() -> ThreadLocalRandom.current().nextDouble());
-    }
-
-    /** Returns {@link #ofReads()} with the given source of numbers from 0 to below 1. */
+    /**
+     * Returns the pace for reading a state: four calls per minute, or one while AWS throttles.
+     *
+     * @param random returns numbers from 0 to below 1
+     */
     public static Polling ofReads(DoubleSupplier random) {
         return new Polling(Duration.ofSeconds(15), Duration.ofMinutes(1), random);
     }

@@ -35,8 +35,6 @@ public final class LeasedLock {
     /** A renewal failed, so the lock may expire. Only the listener of {@link #keepRenewed} receives this outcome. */
     public record Unknown(RollcallException failure) implements Outcome {}
 
-    private record Hold(Lease lease, long createRevision) {}
-
     private final EtcdConnection etcd;
     private final String key;
     private final String holder;
@@ -46,7 +44,8 @@ public final class LeasedLock {
     /** Completing this stops the renewals. */
     private @Nullable CompletableFuture<Boolean> renewals;
 
-    private volatile @Nullable Hold hold;
+    /** The lease under which the lock was last acquired, or null if it is not held. */
+    private volatile @Nullable Lease hold;
 
     /**
      * Creates the lock without sending a request.
@@ -85,7 +84,7 @@ public final class LeasedLock {
                     .elseGet(key)
                     .commit();
             if (created.succeeded()) {
-                return acquired(current, created.revision());
+                return acquired(current);
             }
             EtcdEntry entry = created.found().orElseThrow();
             if (!entry.value().equals(holder)) {
@@ -93,27 +92,19 @@ public final class LeasedLock {
                 if (!isAbandoned.test(entry.value())) {
                     return new HeldBy(entry.value());
                 }
-                // The key is deleted instead of overwritten, so that the fence of the previous holder fails.
                 unchanged(entry).delete(key).commit();
             } else if (entry.lease() == current.id()
                     // After an outage, the key may still be attached to a lease that is no longer renewed.
                     || unchanged(entry).put(key, holder, current.id()).commit().succeeded()) {
-                return acquired(current, entry.createRevision());
+                return acquired(current);
             }
         }
     }
 
     /** Returns true if the lock was acquired or renewed so recently that it cannot have expired. It sends no request. */
     public boolean isHeld() {
-        Hold current = hold;
-        return current != null && current.lease().isValid();
-    }
-
-    /** Makes a transaction succeed only if this process still holds the lock when etcd applies the transaction. */
-    public EtcdTransaction fence(EtcdTransaction transaction) {
-        Hold current = hold;
-        // No key is ever created at the highest revision.
-        return transaction.ifCreatedAt(key, current == null ? Long.MAX_VALUE : current.createRevision());
+        Lease current = hold;
+        return current != null && current.isValid();
     }
 
     /**
@@ -167,8 +158,8 @@ public final class LeasedLock {
         listener.accept(outcome);
     }
 
-    private Outcome acquired(Lease current, long createRevision) {
-        hold = new Hold(current, createRevision);
+    private Outcome acquired(Lease current) {
+        hold = current;
         return new Acquired();
     }
 

@@ -40,11 +40,7 @@ public final class Snapshot implements AutoCloseable {
             String etcdVersion,
             Quorum quorum,
             long memberId,
-            List<EtcdMember> members) {
-        Origin(Instant time, long clusterId, long revision, String etcdVersion, Quorum quorum) {
-            this(time, clusterId, revision, etcdVersion, quorum, 0, List.of());
-        }
-    }
+            List<EtcdMember> members) {}
 
     /** States whether a quorum confirmed that the member was up to date. */
     enum Quorum {

@@ -50,7 +50,7 @@ class PollingTest {
                     new InstanceMetadataClient(environment),
                     environment);
             LoadBalancer web = ClassicLoadBalancer.named(clients, "web");
-            Polling polling = Polling.ofReads();
+            Polling polling = Polling.ofReads(() -> 0.5);
 
             assertThat(catchThrowable(() -> polling.call(() -> web.health())))
                     .hasMessageContaining("ServiceUnavailable");

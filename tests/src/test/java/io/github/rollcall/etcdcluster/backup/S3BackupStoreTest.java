@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -268,7 +269,8 @@ class S3BackupStoreTest {
     }
 
     private Backup upload(BackupStore to, byte[] bytes) throws IOException {
-        Snapshot.Origin origin = new Snapshot.Origin(NOON, -2, 7, "3.6.0-rc.1", Snapshot.Quorum.CONFIRMED);
+        Snapshot.Origin origin =
+                new Snapshot.Origin(NOON, -2, 7, "3.6.0-rc.1", Snapshot.Quorum.CONFIRMED, 0, List.of());
         try (Snapshot snapshot = Snapshot.receive(origin, folder, out -> {
             // Uneven writes split the digest between two calls.
             for (int from = 0; from < bytes.length; from += 4099) {

@@ -134,8 +134,8 @@ class S3ContractTest {
         byte[] bytes = TestDatabase.withDigest(TestDatabase.of(7, PART_BYTES + (1 << 20)));
         Provenance provenance = Provenance.unnumbered(
                 GroupId.named("etcd für Tests"), List.of(BackupScene.member(1), BackupScene.member(2)), false);
-        Snapshot.Origin origin =
-                new Snapshot.Origin(Instant.parse("2026-03-02T12:00:00Z"), 1, 7, "3.5.30", Snapshot.Quorum.CONFIRMED);
+        Snapshot.Origin origin = new Snapshot.Origin(
+                Instant.parse("2026-03-02T12:00:00Z"), 1, 7, "3.5.30", Snapshot.Quorum.CONFIRMED, 0, List.of());
         Backup backup;
         try (Snapshot snapshot = Snapshot.receive(origin, folder, out -> out.write(bytes))) {
             backup = store.upload(snapshot, provenance);

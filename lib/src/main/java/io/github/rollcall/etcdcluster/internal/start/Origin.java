@@ -26,10 +26,6 @@ public sealed interface Origin {
      * @param attempt is 1, unless an earlier restore of this backup has already used the resulting cluster ID
      */
     record FromBackup(Backup backup, long bump, int attempt) implements Origin {
-        public FromBackup(Backup backup, long bump) {
-            this(backup, bump, 1);
-        }
-
         /** Founders that restored different files, or used different bumps, would otherwise get one id for different data. */
         @Override
         public String token(String base) {
