@@ -44,6 +44,21 @@ class ServersScriptTest {
     }
 
     @Test
+    void oneCallOfAptDownloadsTheMissingPackagesOfAServer() throws IOException {
+        Path debian = cache.resolve("rollcall/debian");
+        Files.createDirectories(debian.resolve("containerd"));
+        Programs.write(bin.resolve("apt-get"), "#!/bin/sh\necho \"$@\" >>\"$XDG_CACHE_HOME/calls\"\n");
+
+        assertThat(servers("docker").exit()).isZero();
+
+        assertThat(Files.readAllLines(cache.resolve("calls")))
+                .first()
+                .isEqualTo("download busybox-static docker.io runc tini libdevmapper1.02.1");
+        assertThat(debian.resolve("runc")).isDirectory();
+        assertThat(debian.getParent()).isDirectoryNotContaining("glob:**/new.*");
+    }
+
+    @Test
     void motoUsesANewerPythonIfTheDefaultIsTooOld() throws IOException {
         installPython("python3", "3.9.25");
         Run refused = servers("moto");
