@@ -25,7 +25,8 @@ put() {
 # and the commit. The library's jar comes last, because its presence marks a release as installed.
 build_library() {
   local target=$group/rollcall/$1/rollcall-$1
-  maven "$new" -f "$new/lib/pom.xml" -Dmaven.test.skip "-Drollcall.commit=$2" package
+  # The phase package would also download and start the plugin for tests.
+  maven "$new" -f "$new/lib/pom.xml" "-Drollcall.commit=$2" compile org.apache.maven.plugins:maven-jar-plugin:jar
   "${java%/java}/jar" -cMf "$new/sources.jar" -C "$new/lib/src/main/java" . >&2 || fail "cannot pack the sources, see above" 69
   put "$new/pom.xml" "$group/rollcall-parent/$1/rollcall-parent-$1.pom"
   put "$new/lib/pom.xml" "$target.pom"
