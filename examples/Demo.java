@@ -90,20 +90,29 @@ class Demo extends Tool {
         RegistryParts registry = new RegistryParts(page, commands, fleet, lab.jbang());
 
         part("The fleet", Optional.empty(), () -> showFleet(fleet, cluster));
-        part("clustercron: one node runs the job", Optional.empty(), web::cron);
+        part("clustercron: one node runs the job", Optional.empty(), () -> {
+            lab.awaitTool("clustercron");
+            web.cron();
+        });
         part("elb-presence: a node is in its load balancers while it runs", Optional.empty(), () -> {
+            lab.awaitTool("elb-presence");
             web.presence();
             web.spotNotice();
         });
         Optional<String> noEtcd = part("etcd-aws-cluster: the group becomes an etcd cluster", started.noEtcd(), () -> {
+                    lab.awaitTool("etcd-aws-cluster");
                     cluster.createAndReplace();
                     cluster.loseAndRestore();
                     cluster.showEndpoints();
                 })
                 .map(reason -> "there is no etcd cluster");
         Optional<String> noContainers = noEtcd.or(started::noDocker);
-        part("etcd-presence: the ports of containers are in etcd", noContainers, registry::containers);
+        part("etcd-presence: the ports of containers are in etcd", noContainers, () -> {
+            lab.awaitTool("etcd-presence");
+            registry.containers();
+        });
         Optional<String> noManager = part("lbmanager: load balancers follow keys in etcd", noEtcd, () -> {
+            lab.awaitTool("lbmanager");
             registry.manager();
             if (noContainers.isEmpty()) {
                 registry.label();

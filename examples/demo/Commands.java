@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** Runs the demo's commands, shows them and their output, and ends them all. Thread-safe. */
 final class Commands {
     /** The environment of every command, as a person would export it; complete before a command runs that needs it. */
-    final Map<String, String> exported = new LinkedHashMap<>();
+    final Map<String, String> exported = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private final Page page;
     private final ExecutorService threads = Executors.newCachedThreadPool();

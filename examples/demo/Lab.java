@@ -10,7 +10,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -27,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Starts the demo's servers, builds the tools, and removes all processes and files at the end. */
 @NullMarked
 final class Lab {
+    /** The tools are built in the order in which the demo shows them. */
     private static final List<String> TOOLS =
-            List.of("etcd-aws-cluster", "elb-presence", "clustercron", "etcd-presence", "lbmanager");
+            List.of("clustercron", "elb-presence", "etcd-aws-cluster", "etcd-presence", "lbmanager");
 
     /**
      * The result of the start.
@@ -42,6 +45,7 @@ final class Lab {
     private final Commands commands;
     private final Path root = checkout();
     private final Path folder = newFolder();
+    private final Map<String, Future<?>> builds = new HashMap<>();
     private volatile @Nullable Moto moto;
     private volatile @Nullable DockerServer docker;
 
@@ -56,7 +60,7 @@ final class Lab {
         return Path.of("").toAbsolutePath().equals(root) ? "./jbang" : Commands.quoted(root.resolve("jbang"));
     }
 
-    /** Prepares everything concurrently, and reports the steps in a fixed order. */
+    /** Starts the servers concurrently, and reports them in a fixed order. The tools are built in the background. */
     Started start() {
         ExecutorService threads = Executors.newCachedThreadPool();
         Future<?> aws = threads.submit(this::startMoto);
@@ -64,21 +68,22 @@ final class Lab {
         Future<?> dockerd = threads.submit(this::startDocker);
         // ./jbang remembers what it has built, so the tools can later start on several nodes at once.
         ExecutorService builder = Executors.newSingleThreadExecutor();
-        List<Future<?>> builds = TOOLS.stream()
-                .<Future<?>>map(tool -> builder.submit(() -> prepare("jbang", tool + " --version")))
-                .toList();
+        TOOLS.forEach(tool -> builds.put(tool, builder.submit(() -> prepare("jbang", tool + " --version"))));
 
         page.text("Preparing. The first run downloads the servers and builds the tools, which can take a few minutes.");
         page.print("");
         require(report("moto, in place of AWS", aws));
         Optional<String> noEtcd = report("etcd", etcd);
         Optional<String> noDocker = report("Docker", dockerd);
-        for (int i = 0; i < TOOLS.size(); i++) {
-            require(report(TOOLS.get(i), builds.get(i)));
-        }
         Moto started = Objects.requireNonNull(moto);
         exportVariables(started);
         return new Started(new Fleet(started, folder), noEtcd, noDocker);
+    }
+
+    /** Waits until a tool is built. */
+    void awaitTool(String tool) {
+        page.print("");
+        require(report(tool, Objects.requireNonNull(builds.get(tool))));
     }
 
     private void startMoto() {
