@@ -59,7 +59,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
         },
         exitCodeList = {
             "0:success; with --watch, stopped by a signal",
-            "64:unknown option or malformed value",
+            "64:unknown option, malformed value, or a leftover ETCD_FORCE_NEW_CLUSTER",
             "65:the data directory, a snapshot or a backup is damaged",
             "69:AWS, etcd or the metadata service is unreachable",
             "70:internal error",

@@ -79,6 +79,7 @@ final class EtcdVariables {
         given.checkTls(PEER, view.urls().peerScheme());
         EtcdEnvironment.identityLines(view).forEach(given::checkReplaced);
         DISCOVERY.forEach(given::checkDiscovery);
+        ForcedStartRules.warning(view).ifPresent(given.warnings::add);
         return given.warnings;
     }
 

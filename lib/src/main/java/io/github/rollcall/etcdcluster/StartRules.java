@@ -22,7 +22,7 @@ final class StartRules {
         // An unprintable token must be reported before any member is changed.
         EtcdEnvironment.checkPrintable("ETCD_INITIAL_CLUSTER_TOKEN=" + view.token());
         if (view.data().isInitialised()) {
-            return new RestartRules(view).decide();
+            return ForcedStartRules.refusal(view).orElseGet(() -> new RestartRules(view).decide());
         }
         return misplacedData(view).orElseGet(() -> withoutData(view));
     }

@@ -7,6 +7,8 @@
  *   <li>Whether a node founds, joins, restarts or waits: {@code StartRules}. Tested by {@code VerdictTableTest}.
  *   <li>A cluster is founded only after every instance confirms that it has no data: {@code BootstrapRules}. Tested by
  *       {@code BootstrapRulesTest}.
+ *   <li>A leftover {@code ETCD_FORCE_NEW_CLUSTER} does not remove a working quorum: {@code ForcedStartRules}. Tested by
+ *       {@code ForcedStartRulesTest}.
  *   <li>Founders agree on one cluster, and restore nothing while a former member may serve: {@code Bootstrap},
  *       {@code FormerCluster}. Tested by {@code FoundingRulesTest}.
  *   <li>A member is changed only if it is still as it was observed: {@code MemberChanges}. Tested by

@@ -10,6 +10,7 @@ import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,10 @@ class VerdictTableTest extends ClusterScene {
             new Row(1, OWN_QUORUM, "This member already runs with another port or scheme.", s -> {
                 s.othersServe(started(1, A, ELSEWHERE));
                 s.probes.add(serving(A, ELSEWHERE, s));
+            }),
+            new Row(1, OWN_QUORUM, "`ETCD_FORCE_NEW_CLUSTER` is set.", s -> {
+                s.options.readEnvironment(Map.of("ETCD_FORCE_NEW_CLUSTER", "true"));
+                s.othersServe(started(1, A));
             }),
             new Row(1, "another cluster, with a quorum", "", s -> s.anotherClusterAt(B, true)),
             new Row(1, NO_QUORUM, "This node may be needed for the quorum.", s -> s.onlyBShows(false, url(A))),

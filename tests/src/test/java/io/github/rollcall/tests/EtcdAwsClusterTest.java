@@ -106,15 +106,40 @@ class EtcdAwsClusterTest {
         assertThat(waiting.err()).contains("#recover-from-a-lost-quorum");
 
         survivor.kill();
-        assertThat(survivor.begin().exit()).isZero();
-        survivor.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"));
+        startForced(survivor);
         lab.awaitMembers(List.of(survivor));
-        lab.startAll(replacements, "--wait", "80s");
+        // etcd ignores the variable on a node without data.
+        startForced(replacements.get(0));
+        lab.awaitMembers(List.of(survivor, replacements.get(0)));
+        lab.startAll(replacements.subList(1, 2), "--wait", "80s");
         lab.awaitMembers(lab.nodes());
+
+        // The variable is left over.
+        Run check = forced(survivor, "--check");
+        assertThat(check.exit()).as("%s", check).isEqualTo(64);
+        assertThat(check.out()).contains("a quorum of the other members is running");
+        assertThat(forced(survivor, "--dry-run").exit()).isEqualTo(64);
+        assertThat(forced(survivor, "--leave", "--dry-run").exit()).isZero();
+        assertThat(forced(survivor, "--promote").exit()).isZero();
         survivor.kill();
+        Run refused = forced(survivor);
+        assertThat(refused.exit()).as("%s", refused).isEqualTo(64);
+        assertThat(refused.out()).isEmpty();
+
         assertThat(survivor.start().exit()).isZero();
         lab.awaitMembers(lab.nodes());
         assertThat(survivor.etcd().get("/kept")).isNotEmpty();
+    }
+
+    private static Run forced(Node node, String... args) {
+        return node.tool(args).env("ETCD_FORCE_NEW_CLUSTER", "true").run();
+    }
+
+    private static void startForced(Node node) {
+        Run run = forced(node, "--output", node.parameters.toString(), "--wait", "80s");
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).containsOnlyOnce("ETCD_FORCE_NEW_CLUSTER is set");
+        node.startEtcd(EtcdLab.Way.ENVIRONMENT_FILE, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"));
     }
 
     @Test
