@@ -14,6 +14,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
 import io.github.rollcall.lbmanager.internal.replica.Activation;
 import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
+import io.github.rollcall.lbmanager.internal.replica.KeysLostInReset;
 import io.github.rollcall.lbmanager.internal.replica.Leadership;
 import io.github.rollcall.lbmanager.internal.replica.ManagerMetrics;
 import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
@@ -71,6 +72,7 @@ public final class ManagerService implements Monitored {
     private final ReconcileLoop loop;
     private final Activation activation;
     private final StepDownPolicy stepDown;
+    private final KeysLostInReset lostKeys;
     private final ManagerStatus status;
     private final ManagerMetrics metrics;
 
@@ -113,7 +115,9 @@ public final class ManagerService implements Monitored {
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
         activation = new Activation(loop, watcher::catchUp, this::loadRecords, this::activated, threads);
         stepDown = new StepDownPolicy(resync);
-        status = new ManagerStatus(loop, desired, new HealthOnDemand(apis::of, resync, threads, clock), history);
+        lostKeys = new KeysLostInReset(desired);
+        status = new ManagerStatus(
+                loop, desired, new HealthOnDemand(apis::of, resync, threads, clock), history, lostKeys);
         metrics = new ManagerMetrics(loop, desired, watcher, aws);
     }
 
@@ -198,6 +202,7 @@ public final class ManagerService implements Monitored {
     private void keysChanged(Map<String, Long> revisions) {
         if (keysLoaded.isDone()) {
             loop.keysChanged(desired.apply(revisions));
+            lostKeys.keysChanged();
             return;
         }
         // This comes before the keys take effect, because it decides whether members may be removed.
@@ -225,6 +230,7 @@ public final class ManagerService implements Monitored {
     }
 
     private void etcdReset(String reason) {
+        lostKeys.etcdReset(loop.snapshots());
         activation.etcdReset();
         restoreGuard.restored(reason);
     }

@@ -14,6 +14,7 @@ import io.github.rollcall.lbmanager.internal.reconcile.Observation;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.lbmanager.internal.reconcile.ReconcileLoop;
 import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
+import io.github.rollcall.lbmanager.internal.replica.KeysLostInReset;
 import io.github.rollcall.lbmanager.internal.replica.Leadership;
 import io.github.rollcall.lbmanager.internal.replica.ManagerStatus;
 import io.github.rollcall.loadbalancer.Member;
@@ -51,8 +52,12 @@ class ReconcileLoopTest {
             time,
             clock,
             new SeededBackoff());
-    private final ManagerStatus status =
-            new ManagerStatus(loop, keys, new HealthOnDemand(id -> aws, Duration.ofMinutes(1), time, clock), history);
+    private final ManagerStatus status = new ManagerStatus(
+            loop,
+            keys,
+            new HealthOnDemand(id -> aws, Duration.ofMinutes(1), time, clock),
+            history,
+            new KeysLostInReset(keys));
     private int healthCalls;
     private int calls;
     private int failures;

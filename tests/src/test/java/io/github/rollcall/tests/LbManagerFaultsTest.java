@@ -8,6 +8,7 @@ import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Servers;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -84,6 +85,33 @@ class LbManagerFaultsTest extends LbManagerScene {
 
         manager("--accept-reset");
         awaitMembers(ids[2]);
+    }
+
+    @Test
+    void aLoadBalancerThatAResetLeavesWithoutKeysIsNotCalledEmpty() {
+        String[] ids = instances(3);
+        put("multiple", ids);
+        String http = "127.0.0.1:" + Servers.freePort();
+        Run run = manager("--http", http);
+        awaitMembers(ids);
+
+        etcd.kill();
+        etcd.loseData();
+        etcd.startAgain();
+
+        String warning = "has no keys since etcd was replaced or restored; its next key deregisters the other members";
+        run.says(warning);
+        await().untilAsserted(() -> {
+            Run status = lbmanager("status", "--from", "http://" + http).run();
+            assertThat(status.err()).contains(web + " " + warning);
+            assertThat(status.out()).doesNotContain("empty", " yes ");
+        });
+        assertThat(moto.members(web)).containsExactlyInAnyOrder(ids);
+
+        put("multiple", ids[0]);
+        run.says("held back: the etcd cluster was replaced or restored from a backup");
+        assertThat(lbmanager("status", "--from", "http://" + http).run().err()).doesNotContain(warning);
+        assertThat(run.err()).containsOnlyOnce(warning);
     }
 
     @Test

@@ -47,9 +47,14 @@ class LbManagerRemediesTest extends LbManagerScene {
         etcd.kill();
         etcd.loseData();
         etcd.startAgain();
-        writeKey(healthy[0]);
+        // The backup has the key of a member that was retired later.
+        writeKey(retired);
 
         Runbook steps = follow(alertsSection(), "`the etcd cluster was replaced or restored from a backup`");
+        writeKey(healthy[0]);
+        assertThat(membersWithKeys(steps.next("systemd-run"))).containsExactlyInAnyOrder(healthy[0], retired);
+        assertThat(steps.next("etcdctl")).isEqualTo("etcdctl del KEY");
+        delete(key(retired));
         writeKeysUntilThePreviewIsSafe(steps.next("systemd-run"));
         options.add(steps.next("--accept-reset"));
         systemctl(steps.next("systemctl"));
@@ -71,9 +76,12 @@ class LbManagerRemediesTest extends LbManagerScene {
         String heading = linkAfter(alertsSection(), "the keys were deleted by mistake");
         Runbook stop = follow(heading, "\n1. ");
         systemctl(stop.next("systemctl"));
+        String status = new Runbook("lbmanager.md", heading).next("systemd-run");
+        assertThat(membersWithKeys(status)).isEmpty();
         // The operator overlooks two members, which the preview must reveal.
         writeKey(healthy[0]);
-        Runbook resume = follow(heading, "\n3. ");
+        assertThat(membersWithKeys(status)).containsExactly(healthy[0]);
+        Runbook resume = follow(heading, "\n4. ");
         writeKeysUntilThePreviewIsSafe(resume.next("systemd-run"));
         systemctl(resume.next("systemctl"));
 
@@ -126,15 +134,27 @@ class LbManagerRemediesTest extends LbManagerScene {
 
     /** Writes one key at a time, and only for a healthy member that the preview names. */
     private void writeKeysUntilThePreviewIsSafe(String command) {
-        assertThat(command).startsWith(WITH_SETTINGS);
-        String[] words = command.substring(WITH_SETTINGS.length())
-                .replace("'$ROLLCALL_OPTIONS'", String.join(" ", options))
-                .split(" ");
         for (int round = 0; round < healthy.length; round++) {
-            InProcess.Run preview = lbmanager(words).run();
+            InProcess.Run preview = withSettings(command);
             assertThat(preview.out()).as("%s", preview).contains("deregister ", retired);
             Stream.of(healthy).filter(preview.out()::contains).findFirst().ifPresent(this::writeKey);
         }
+    }
+
+    private List<String> membersWithKeys(String command) {
+        InProcess.Run status = withSettings(command);
+        assertThat(status.exit()).as("%s", status).isZero();
+        return Stream.of(members)
+                .filter(member -> status.out().matches("(?s).*" + member + " +yes .*"))
+                .toList();
+    }
+
+    private InProcess.Run withSettings(String command) {
+        assertThat(command).startsWith(WITH_SETTINGS);
+        return lbmanager(command.substring(WITH_SETTINGS.length())
+                        .replace("'$ROLLCALL_OPTIONS'", String.join(" ", options))
+                        .split(" "))
+                .run();
     }
 
     private void assertOnlyTheRetiredMemberLeft() {
@@ -146,7 +166,11 @@ class LbManagerRemediesTest extends LbManagerScene {
     }
 
     private void writeKey(String member) {
-        etcd.put(path + "/elb/us-east-1/" + web + "/multiple/" + member, "");
+        etcd.put(key(member), "");
+    }
+
+    private String key(String member) {
+        return path + "/elb/us-east-1/" + web + "/multiple/" + member;
     }
 
     /** Waits for the alert, and returns the heading of the section that it names. */

@@ -17,6 +17,10 @@ public final class ManagerRemedies {
     public static final String KEYS = "the first valid key of a load balancer deregisters all members without a key,"
             + " so follow docs/lbmanager.md#correcting-keys";
 
+    /** A load balancer has lost all its keys, and may still have members. */
+    public static final String NO_KEYS =
+            "its next key deregisters the other members, so follow docs/lbmanager.md#correcting-keys";
+
     /** AWS refuses to register members. */
     public static final String REFUSED = "correct the cause; deleting these keys can deregister other members,"
             + " so first read docs/lbmanager.md#refused-members";

@@ -22,6 +22,9 @@ public final class LoadBalancerView {
     /** A summary begins with the class of the keys, or with these words. */
     static final String NO_KEYS = "no keys";
 
+    /** A summary ends with these words if the load balancer has not been read. */
+    static final String MEMBERS_UNKNOWN = "registered members unknown";
+
     private LoadBalancerView() {}
 
     public static Status.Subject of(LoadBalancerSnapshot state, DesiredMembers keys, Map<Member, MemberHealth> health) {
@@ -37,7 +40,7 @@ public final class LoadBalancerView {
                 .toList();
         String summary =
                 (keys.members().isEmpty() ? NO_KEYS : keys.memberClass().word()) + ", " + desired.size() + " desired, "
-                        + (actual.isPresent() ? registered.size() + " registered" : "registered members unknown");
+                        + (actual.isPresent() ? registered.size() + " registered" : MEMBERS_UNKNOWN);
         Optional<RollcallException> problem = state.problem();
         return new Status.Subject(
                 state.id().toString(),

@@ -38,13 +38,20 @@ public final class ManagerStatus {
     private final KeyIndex desired;
     private final HealthOnDemand health;
     private final ChangeHistory history;
+    private final KeysLostInReset lostKeys;
     private volatile Optional<String> noKeysHint = Optional.empty();
 
-    public ManagerStatus(ReconcileLoop loop, KeyIndex desired, HealthOnDemand health, ChangeHistory history) {
+    public ManagerStatus(
+            ReconcileLoop loop,
+            KeyIndex desired,
+            HealthOnDemand health,
+            ChangeHistory history,
+            KeysLostInReset lostKeys) {
         this.loop = loop;
         this.desired = desired;
         this.health = health;
         this.history = history;
+        this.lostKeys = lostKeys;
     }
 
     public void showWhileThereAreNoKeys(String hint) {
@@ -68,6 +75,7 @@ public final class ManagerStatus {
         if (restored != null) {
             notices.add(error(restored + "; removals are suspended", ManagerRemedies.RESET));
         }
+        notices.addAll(lostKeys.notices());
         if (etcdProblem != null) {
             notices.add(notice("etcd", etcdProblem));
         }

@@ -44,13 +44,20 @@ public final class StatusTable {
 
     private static Section section(Status.Subject subject) {
         String memberClass = subject.summary().split(",", 2)[0];
-        boolean isUnknown =
-                !subject.failure().isEmpty() && subject.members().stream().allMatch(m -> m.present() == null);
         return new Section(
                 subject.name(),
                 memberClass.equals(LoadBalancerView.NO_KEYS) ? "-" : memberClass,
-                isUnknown ? subject.failure() : null,
+                problem(subject),
                 subject.members().stream().map(StatusTable::row).toList());
+    }
+
+    private static @Nullable String problem(Status.Subject subject) {
+        if (!subject.failure().isEmpty()) {
+            return subject.members().stream().allMatch(m -> m.present() == null) ? subject.failure() : null;
+        }
+        // The daemon does not read a load balancer that has neither keys nor a record, so it may have members.
+        boolean isUnread = subject.members().isEmpty() && subject.summary().endsWith(LoadBalancerView.MEMBERS_UNKNOWN);
+        return isUnread ? "no keys; its next key deregisters the other members" : null;
     }
 
     private static Row row(Status.Member member) {
