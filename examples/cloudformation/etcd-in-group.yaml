@@ -10,7 +10,7 @@ Description: An etcd cluster in an Auto Scaling group, managed by Rollcall's etc
 Parameters:
   ImageId:
     Type: AWS::EC2::Image::Id
-    Description: Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 or later
+    Description: Debian 12, Ubuntu 24.04, Amazon Linux 2023 from August 2026, or later
   InstanceType:
     Type: String
     Default: t3.small
@@ -160,8 +160,8 @@ Resources:
                 # The instance's role needs the policies examples/iam/etcd-aws-cluster.json, examples/iam/etcd-backups.json and
                 # examples/iam/lifecycle-hooks.json. The security group must allow ports 2379 and 2380 between the instances.
                 # In Rollcall's repository, examples/terraform and examples/cloudformation set all of this up.
-                # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 and later. On Amazon Linux, etcd comes from
-                # the SPAL repository, which that version introduced.
+                # It is written for Debian 12, Ubuntu 24.04, Amazon Linux 2023 and later. On Amazon Linux, etcd comes from
+                # the SPAL repository, and needs an image from August 2026 or later.
                 # Use the copy in a release or publication, which has the URL and the installer's digest.
                 write_files:
                   - path: /etc/default/etcd-in-group

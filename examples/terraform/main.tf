@@ -23,7 +23,7 @@ variable "name" {
 }
 
 variable "image_id" {
-  description = "Debian 12, Ubuntu 24.04, Amazon Linux 2023.9.20251117 or later, with cloud-init. A release has bundles for amd64 and arm64."
+  description = "Debian 12, Ubuntu 24.04, Amazon Linux 2023 from August 2026, or later, with cloud-init. A release has bundles for amd64 and arm64."
   type        = string
 }
 
