@@ -8,7 +8,9 @@ import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.boot.Runbook;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +58,48 @@ class EtcdRecoveryPageTest {
     }
 
     @Test
+    void aMovedDiskInAnotherDataDirectoryGivesTheClusterItsQuorum() throws Exception {
+        try (EtcdLab lab = EtcdLab.cluster(2)) {
+            Node stays = lab.nodes().get(0);
+            Node old = lab.nodes().get(1);
+            lab.write("/kept");
+            String id = Long.toHexString(old.status().memberId());
+            Node moved = lab.replace(old);
+            Files.move(old.dataDir, moved.dataDir);
+            assertThat(moved.tool("--dry-run").run().err())
+                    .contains("#start-a-member-with-a-moved-disk with the ID " + id + " and the URL " + moved.peerUrl());
+            Runbook steps = new Runbook("etcd-recovery.md", "Start a member with a moved disk")
+                    .with("ID", id)
+                    .with("URL", moved.peerUrl())
+                    .with("CLIENT", moved.clientUrl());
+
+            assertThat(withVariables(moved, steps.next("ls ")).run().out()).contains("snap");
+            String start = steps.next("runuser").replace("runuser -u etcd --", "exec");
+            // A fixed directory would be created on this machine.
+            assertThat(start).contains("${ETCD_DATA_DIR:-");
+            try (ToolRun etcd = withVariables(moved, start).start()) {
+                await().ignoreExceptions().until(() -> moved.etcd().get("/kept").isPresent());
+                ToolRunner update = withVariables(stays, steps.next("etcdctl member update"));
+                await().until(() -> update.run().exit() == 0);
+                etcd.signal("TERM").exit();
+            }
+            ToolRun unit = moved.start();
+
+            assertThat(unit.exit()).as("%s", unit).isZero();
+            lab.awaitMembers(lab.nodes());
+            lab.awaitQuorum();
+            assertThat(moved.etcd().get("/kept")).isPresent();
+        }
+    }
+
+    private static ToolRunner withVariables(Node node, String command) {
+        return ToolRunner.command("sh", "-c", command)
+                .env("PATH", EtcdLab.pathWithEtcd())
+                .env("ETCD_DATA_DIR", node.dataDir.toString())
+                .env("ETCDCTL_ENDPOINTS", node.clientUrl());
+    }
+
+    @Test
     void aCorruptMemberIsReplacedAndTheClusterAcceptsWritesAgain() throws Exception {
         try (EtcdLab lab = EtcdLab.cluster(3)) {
             Node stays = lab.nodes().get(0);
@@ -86,10 +130,7 @@ class EtcdRecoveryPageTest {
                 .split("# Replace a member\n", 2)[1]
                 .split("\n#", 2)[0];
         assertThat(section).contains("`" + command + "`");
-        ToolRun run = ToolRunner.command("sh", "-c", command)
-                .env("PATH", EtcdLab.pathWithEtcd())
-                .env("ETCDCTL_ENDPOINTS", node.clientUrl())
-                .run();
+        ToolRun run = withVariables(node, command).run();
         assertThat(run.exit()).as("%s", run).isZero();
         return run.out();
     }

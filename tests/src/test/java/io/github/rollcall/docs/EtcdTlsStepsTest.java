@@ -73,7 +73,7 @@ class EtcdTlsStepsTest {
 
             for (Node node : nodes) {
                 String update = code("etcdctl member update")
-                        .replace("ADDRESS:2380", URI.create(node.peerUrl()).getAuthority())
+                        .replace("ADDRESS:PORT", URI.create(node.peerUrl()).getAuthority())
                         .replace("ID", ids.get(node));
                 ToolRun updated = on(node, update);
                 assertThat(updated.exit()).as("%s", updated).isZero();

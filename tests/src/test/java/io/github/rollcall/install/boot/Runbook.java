@@ -35,7 +35,7 @@ public final class Runbook {
     }
 
     /** Sets the value of a placeholder for the commands that follow. */
-    Runbook with(String placeholder, String value) {
+    public Runbook with(String placeholder, String value) {
         values.put(placeholder, value);
         return this;
     }
