@@ -67,7 +67,8 @@ class EtcdRecoveryPageTest {
             Node moved = lab.replace(old);
             Files.move(old.dataDir, moved.dataDir);
             assertThat(moved.tool("--dry-run").run().err())
-                    .contains("#start-a-member-with-a-moved-disk with the ID " + id + " and the URL " + moved.peerUrl());
+                    .contains(
+                            "#start-a-member-with-a-moved-disk with the ID " + id + " and the URL " + moved.peerUrl());
             Runbook steps = new Runbook("etcd-recovery.md", "Start a member with a moved disk")
                     .with("ID", id)
                     .with("URL", moved.peerUrl())
