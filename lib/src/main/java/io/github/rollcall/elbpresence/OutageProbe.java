@@ -62,7 +62,7 @@ record OutageProbe(Target target, TrafficWatch watch) {
 
     private Verdict read(Member own) {
         try {
-            return judge(own, SingleAttempt.of(target::listMembers));
+            return judge(own, SingleAttempt.of(target::listing).members());
         } catch (RollcallException e) {
             target.log().debug("cannot read the other members: " + e.getMessage());
             if (AwsErrors.isThrottling(e)) {

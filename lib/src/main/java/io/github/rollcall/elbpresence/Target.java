@@ -9,6 +9,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.PortHealth;
+import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficRule.Premise;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
@@ -52,7 +53,6 @@ final class Target {
     private final String label;
     private final Log log;
     private final Supplier<LoadBalancer> finder;
-    private final Function<LoadBalancer, List<MemberHealth>> lister;
     private final Supplier<InstanceIdentity> identity;
     private final ChangeHistory changes;
     private final Timeline timeline;
@@ -76,19 +76,16 @@ final class Target {
      *
      * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
      * @param finder looks up the load balancer
-     * @param lister reads the members of the load balancer on all ports
      */
     Target(
             String label,
             Supplier<LoadBalancer> finder,
-            Function<LoadBalancer, List<MemberHealth>> lister,
             Supplier<InstanceIdentity> identity,
             ChangeHistory changes,
             Timeline timeline) {
         this.label = label;
         this.log = Log.of(label);
         this.finder = finder;
-        this.lister = lister;
         this.identity = identity;
         this.changes = changes;
         this.timeline = timeline;
@@ -149,8 +146,8 @@ final class Target {
     }
 
     /** Reads the health of every member, on any port. */
-    List<MemberHealth> listMembers() {
-        return call(found -> lister.apply(found.loadBalancer));
+    MemberListing listing() {
+        return call(found -> MemberListing.readAllPorts(found.loadBalancer));
     }
 
     private MemberHealth observe(long sequence, MemberHealth health) {

@@ -8,7 +8,6 @@ import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;
 import io.github.rollcall.loadbalancer.LoadBalancer;
-import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MembershipSearch;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
 import io.github.rollcall.process.ChangeHistory;
@@ -57,15 +56,7 @@ final class TargetSet {
     }
 
     private Target add(String label, Supplier<LoadBalancer> finder) {
-        return byKey.computeIfAbsent(
-                label, key -> new Target(label, finder, this::allMembers, identity, changes, timeline));
-    }
-
-    /** A target group that was named with a port lists only the members on that port. */
-    private List<MemberHealth> allMembers(LoadBalancer loadBalancer) {
-        return loadBalancer instanceof TargetGroupClient group
-                ? TargetGroupClient.health(aws, new TargetGroupClient.Ref(group.arn(), null))
-                : loadBalancer.health();
+        return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
     }
 
     void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
@@ -148,8 +139,7 @@ final class TargetSet {
                 ? result.label()
                 : result.label() + " " + result.instance().privateIp();
         if (!byKey.containsKey(key)) {
-            Target target = new Target(
-                    result.label(), result::loadBalancer, this::allMembers, result::instance, changes, timeline);
+            Target target = new Target(result.label(), result::loadBalancer, result::instance, changes, timeline);
             byKey.put(key, target);
             target.noteFound();
             found.accept(target);

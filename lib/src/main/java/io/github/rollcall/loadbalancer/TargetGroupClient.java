@@ -259,9 +259,19 @@ public final class TargetGroupClient extends TargetGroupDetails implements LoadB
 
     @Override
     protected List<MemberHealth> healthAndShifts(Consumer<Member> shifted) {
-        List<TargetHealthDescription> rows = rows(List.of()).stream()
-                .filter(row -> port == null || port.equals(row.target().port()))
-                .toList();
+        return healthAndShifts(
+                rows(List.of()).stream()
+                        .filter(row -> port == null || port.equals(row.target().port()))
+                        .toList(),
+                shifted);
+    }
+
+    @Override
+    protected List<MemberHealth> healthAndShiftsOnAllPorts(Consumer<Member> shifted) {
+        return healthAndShifts(rows(List.of()), shifted);
+    }
+
+    private static List<MemberHealth> healthAndShifts(List<TargetHealthDescription> rows, Consumer<Member> shifted) {
         rows.stream()
                 .filter(TargetGroupClient::isShifted)
                 .forEach(row -> shifted.accept(health(row).member()));

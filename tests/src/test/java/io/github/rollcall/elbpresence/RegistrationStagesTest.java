@@ -6,7 +6,6 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.lifecycle.internal.Period;
-import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.ScriptedHealth;
 import io.github.rollcall.process.ChangeHistory;
 import java.time.Duration;
@@ -27,12 +26,7 @@ class RegistrationStagesTest {
     private void given(String script) {
         balancer = new ScriptedHealth(script, time::nanoTime);
         target = new Target(
-                "tg/api",
-                () -> balancer,
-                LoadBalancer::health,
-                () -> new InstanceIdentity("i-1", null, null, null),
-                history,
-                time.host());
+                "tg/api", () -> balancer, () -> new InstanceIdentity("i-1", null, null, null), history, time.host());
     }
 
     private TargetRegistration keepFor(int seconds) {

@@ -40,7 +40,6 @@ class TargetRegistrationTest {
     private final Target target = new Target(
             "elb/web",
             this::find,
-            LoadBalancer::health,
             () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
             new ChangeHistory(),
             timeline);

@@ -11,7 +11,6 @@ import io.github.rollcall.lifecycle.SampleTrigger;
 import io.github.rollcall.lifecycle.internal.LeaveOutcome;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
-import io.github.rollcall.loadbalancer.LoadBalancer;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.ScriptedHealth;
 import io.github.rollcall.loadbalancer.TargetGroupClient;
@@ -46,12 +45,7 @@ class TargetRouteTest {
     private TargetRoute route(String script, UsedBy usedBy) {
         balancer = new ScriptedHealth(script, time::nanoTime);
         target = new Target(
-                "tg/api",
-                () -> balancer,
-                LoadBalancer::health,
-                () -> new InstanceIdentity("i-1", null, null, null),
-                history,
-                time.host());
+                "tg/api", () -> balancer, () -> new InstanceIdentity("i-1", null, null, null), history, time.host());
         return new TargetRoute(target, otherPorts, usedBy);
     }
 
@@ -130,7 +124,6 @@ class TargetRouteTest {
         Target ipv6 = new Target(
                 "tg/v6",
                 () -> TargetGroupClient.of(null, group, null),
-                LoadBalancer::health,
                 () -> new InstanceIdentity("i-1", "10.0.0.1", null, null),
                 history,
                 time.host());

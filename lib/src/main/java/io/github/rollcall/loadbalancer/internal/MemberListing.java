@@ -22,4 +22,13 @@ public record MemberListing(List<MemberHealth> members, Set<Member> shifted) {
                 balancer instanceof TargetGroupDetails group ? group.healthAndShifts(shifted::add) : balancer.health();
         return new MemberListing(members, Set.copyOf(shifted));
     }
+
+    /** Reads the members on every port, even if a target group was named with one. */
+    public static MemberListing readAllPorts(LoadBalancer balancer) {
+        if (!(balancer instanceof TargetGroupDetails group)) {
+            return read(balancer);
+        }
+        Set<Member> shifted = new HashSet<>();
+        return new MemberListing(group.healthAndShiftsOnAllPorts(shifted::add), Set.copyOf(shifted));
+    }
 }

@@ -22,4 +22,7 @@ public abstract class TargetGroupDetails {
      * @param shifted receives each member that gets no traffic because of a zonal shift
      */
     protected abstract List<MemberHealth> healthAndShifts(Consumer<Member> shifted);
+
+    /** Reads as {@link #healthAndShifts} does, but includes every port even if the group was named with one. */
+    protected abstract List<MemberHealth> healthAndShiftsOnAllPorts(Consumer<Member> shifted);
 }
