@@ -14,7 +14,7 @@ final class AbruptStop {
 
     /** Returns the warning for a daemon that runs a command, or nothing if a stop waits. */
     static Optional<Finding> warning(TimingOptions timing) {
-        if (timing.softDrain || !timing.drainTimeout.isZero() || !timing.linger.isZero()) {
+        if (timing.drainsSoftly() || !timing.drainTimeout.isZero() || !timing.linger.isZero()) {
             return Optional.empty();
         }
         return Optional.of(

@@ -167,7 +167,7 @@ public final class ElbPresenceCheck {
                 timing.softTimeout().orElse(timing.drainTimeout),
                 timing.linger,
                 leavesOnSpot,
-                timing.softDrain ? DrainLimits.SoftDrain.ON : DrainLimits.SoftDrain.OFF);
+                timing.drainsSoftly() ? DrainLimits.SoftDrain.ON : DrainLimits.SoftDrain.OFF);
     }
 
     private void checkLifecycle(Checklist list, Fact<AwsClients> account, Fact<InstanceIdentity> instance) {

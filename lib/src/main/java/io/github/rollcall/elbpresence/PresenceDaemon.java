@@ -15,12 +15,14 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.SpareThreads;
+import io.github.rollcall.tool.internal.SystemdStop;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -43,6 +45,13 @@ final class PresenceDaemon implements Participant {
     private final Threads threads = new Threads(this::internalError);
     private volatile List<? extends Activity> activities;
     private volatile Optional<SupervisedCommand> command = Optional.empty();
+    private volatile Optional<Readiness> latestReadiness = Optional.empty();
+
+    /** The value says what a stop waits for. It is empty without {@code --take-turns}, and after the wait. */
+    private volatile Optional<String> turnWait;
+
+    /** The value is present if the instance has waited until its restart could begin. */
+    private volatile Optional<TurnWait.Turn> turn = Optional.empty();
 
     /** The value is present if no target can be used until an operator changes something. The daemon then exits. */
     private volatile Optional<RollcallException> refusal = Optional.empty();
@@ -62,11 +71,17 @@ final class PresenceDaemon implements Participant {
         this.monitoring = monitoring;
         this.wakeup = new Wakeup(timeline);
         this.activities = registrations(Period.endless(timeline));
+        this.turnWait = timing.takeTurns ? Optional.of("waiting for its turn to restart") : Optional.empty();
     }
 
     /** Returns the current work on each target. Any thread may call this. */
     List<? extends Activity> activities() {
         return activities;
+    }
+
+    /** Returns what the daemon waits for, if it is stopping but still in service. Any thread may call this. */
+    Optional<String> turnWait() {
+        return shutdown.isRequested() ? turnWait : Optional.empty();
     }
 
     /** Runs until a stop is requested and the instance has left, and returns the exit code. */
@@ -99,6 +114,7 @@ final class PresenceDaemon implements Participant {
         List<TargetRegistration> registrations = registrations(period);
         activities = registrations;
         Readiness readiness = new Readiness(registrations, monitoring, log);
+        latestReadiness = Optional.of(readiness);
         Duration idle = monitoring.isServed() ? STATUS_REFRESH : TimingOptions.NEVER;
         Runnable afterRound = () -> afterRound(period, readiness, isInService);
         for (TargetRegistration registration : registrations) {
@@ -160,7 +176,36 @@ final class PresenceDaemon implements Participant {
     }
 
     @Override
+    public void awaitTurn(Period period) {
+        try {
+            // systemd skips ExecStop= for a unit that is still starting, so its stop would look like a restart.
+            boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
+            if (timing.takeTurns && isReady && shutdown.signal().isPresent()) {
+                turn = new TurnWait(
+                                targets,
+                                timing,
+                                new SystemdStop(monitoring, timing.variables()),
+                                period.orUntil(() -> !isServing()),
+                                this::start,
+                                text -> turnWait = Optional.of(text))
+                        .run();
+            }
+        } finally {
+            turnWait = Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<Consumer<Consumer<Route>>> routesOfRestart() {
+        return turn.map(taken -> found -> routesAfter(taken, found));
+    }
+
+    @Override
     public void routes(Consumer<Route> found) {
+        routesAfter(new TurnWait.Turn(Set.of(), Set.of()), found);
+    }
+
+    private void routesAfter(TurnWait.Turn taken, Consumer<Route> found) {
         if (refusal.isPresent()) {
             found.accept(Route.misconfigured(refusal.get(), log));
             return;
@@ -171,7 +216,10 @@ final class PresenceDaemon implements Participant {
                 .map(target -> new TargetRoute(target, otherPorts, usedBy))
                 .toList();
         activities = routes;
-        routes.forEach(found);
+        routes.stream()
+                .filter(route -> taken.deregistered().contains(route.target()))
+                .forEach(TargetRoute::noteDeregistration);
+        routes.stream().filter(route -> !taken.kept().contains(route.target())).forEach(found);
     }
 
     @Override

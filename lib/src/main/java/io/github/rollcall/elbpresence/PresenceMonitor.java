@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class PresenceMonitor implements Monitored {
 
     @Override
     public @Nullable String notReadyBecause() {
-        if (shutdown.isRequested()) {
+        if (isLeaving()) {
             return "stopping";
         }
         String notice = lifecycle.notReadyBecause();
@@ -55,6 +56,10 @@ final class PresenceMonitor implements Monitored {
                 .map(activity -> activity.target().label() + ": " + healthOrFailure(activity))
                 .collect(Collectors.joining("\n"));
         return reasons.isEmpty() ? null : reasons;
+    }
+
+    private boolean isLeaving() {
+        return shutdown.isRequested() && daemon.turnWait().isEmpty();
     }
 
     private static String healthOrFailure(Activity activity) {
@@ -70,7 +75,10 @@ final class PresenceMonitor implements Monitored {
     public Status status() {
         return new Status(
                 shutdown.isRequested() ? "is stopping: " + shutdown.await() : "",
-                lifecycle.notices(),
+                Stream.concat(
+                                daemon.turnWait().stream().map(text -> new Status.Notice(Level.OK, text, "")),
+                                lifecycle.notices().stream())
+                        .toList(),
                 daemon.activities().stream().map(this::subject).toList(),
                 changes.newestFirst());
     }
@@ -84,7 +92,7 @@ final class PresenceMonitor implements Monitored {
                 ? List.of()
                 : List.of(new Status.Member(
                         health.member().toString(),
-                        !shutdown.isRequested() && lifecycle.presence() instanceof Presence.Present,
+                        !isLeaving() && lifecycle.presence() instanceof Presence.Present,
                         health.state() == State.UNKNOWN ? null : health.isRegistered(),
                         level,
                         health.state().words(),

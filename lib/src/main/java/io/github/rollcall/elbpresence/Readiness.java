@@ -11,13 +11,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Tells the log and systemd, once per period of presence, that the instance is ready. Not thread-safe. */
+/** Tells the log and systemd, once per period of presence, that the instance is ready. One thread at a time may announce it. */
 @NullMarked
 final class Readiness {
     private final List<TargetRegistration> registrations;
     private final Monitoring monitoring;
     private final Log log;
-    private boolean isAnnounced;
+    private volatile boolean isAnnounced;
 
     Readiness(List<TargetRegistration> registrations, Monitoring monitoring, Log log) {
         this.registrations = registrations;
@@ -37,6 +37,10 @@ final class Readiness {
             log.info("ready", "present", present, "still-trying", failing.isEmpty() ? null : failing);
             monitoring.ready("present in " + present + (failing.isEmpty() ? "" : ", still trying " + failing));
         }
+    }
+
+    boolean isAnnounced() {
+        return isAnnounced;
     }
 
     /** Returns the error with the highest exit code if no target can be used until an operator changes something. */

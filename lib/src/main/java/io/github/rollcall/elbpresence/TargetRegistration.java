@@ -161,7 +161,7 @@ final class TargetRegistration implements Activity {
     private MemberHealth refreshHealth() {
         MemberHealth health = target.refreshHealth();
         // After a soft drain, a new process can start before every read shows the deregistration.
-        followsDeparture |= timing.softDrain && !isAccepted() && health.state() == State.DRAINING;
+        followsDeparture |= timing.drainsSoftly() && !isAccepted() && health.state() == State.DRAINING;
         if (health.isRegistered()) {
             boolean isEarly = period.since(startedAt).compareTo(TrafficRule.VISIBLE_WITHIN) < 0;
             stage = isEarly && !isAccepted() ? Stage.UNCERTAIN : Stage.SEEN;

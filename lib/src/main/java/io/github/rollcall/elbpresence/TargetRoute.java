@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,8 @@ final class TargetRoute implements Route, Activity {
 
     private volatile @Nullable Failure failure;
 
+    private final AtomicBoolean isRequestSent = new AtomicBoolean();
+
     private record Deregistration(TrafficWatch watch, long firstAt) {}
 
     TargetRoute(Target target, OtherPorts otherPorts, UsedBy usedBy) {
@@ -70,12 +73,17 @@ final class TargetRoute implements Route, Activity {
         this.usedBy = usedBy;
     }
 
+    /** Records that AWS has just accepted a deregistration, which the first withdrawal then does not repeat. */
+    void noteDeregistration() {
+        isRequestSent.set(true);
+    }
+
     /** Does not read the health first: AWS throttles a fleet that stops, and may not show a new registration yet. */
     @Override
     public LeaveOutcome withdraw(Period period, Trigger trigger) {
         Failure before = failure;
         try {
-            if (!target.deregister(period)) {
+            if (!isRequestSent.getAndSet(false) && !target.deregister(period)) {
                 return new LeaveOutcome.Unknown(new RollcallException(ExitCode.TEMPORARY, "the notice has ended"));
             }
         } catch (RollcallException e) {

@@ -5,6 +5,7 @@ import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import io.github.rollcall.tool.internal.UnitDefault;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ public final class TimingOptions extends OptionGroup {
     static final Duration NEVER = Duration.ofDays(36_500);
 
     private static final Duration DEFAULT_SOFT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** This covers a peer that stays out for AWS's default deregistration delay, and its health checks. */
+    private static final Duration TURN_PATIENCE = Duration.ofMinutes(10);
 
     @Option(
             names = "--wait",
@@ -40,7 +44,13 @@ public final class TimingOptions extends OptionGroup {
             names = "--soft-drain",
             description = "When the daemon stops without a notice, accept a drain that outlasts --drain-timeout (then"
                     + " 30s by default), and end the wait early if no other member can serve.")
-    boolean softDrain;
+    private boolean softDrain;
+
+    @Option(
+            names = "--take-turns",
+            description = "In a restart, keep serving until half of the hosts can stay in service. Includes"
+                    + " --soft-drain.")
+    boolean takeTurns;
 
     @Option(
             names = "--linger",
@@ -75,9 +85,28 @@ public final class TimingOptions extends OptionGroup {
         reassertInterval = interval;
     }
 
-    /** Returns how long a soft drain waits, or nothing without {@code --soft-drain}. */
+    boolean drainsSoftly() {
+        return softDrain || takeTurns;
+    }
+
+    /** Returns how long a soft drain waits, or nothing if the options do not select it. */
     Optional<Duration> softTimeout() {
-        return softDrain ? Optional.of(drainTimeout.isZero() ? DEFAULT_SOFT_TIMEOUT : drainTimeout) : Optional.empty();
+        return Optional.of(drainTimeout.isZero() ? DEFAULT_SOFT_TIMEOUT : drainTimeout)
+                .filter(any -> drainsSoftly());
+    }
+
+    Duration softDrainAndLinger() {
+        return softTimeout().orElse(drainTimeout).plus(linger);
+    }
+
+    /** Returns the time after which a host restarts although its turn has not come. */
+    Duration longestTurnWait() {
+        return TURN_PATIENCE.plus(softDrainAndLinger());
+    }
+
+    /** Returns the variables that systemd has set. */
+    Map<String, String> variables() {
+        return environment();
     }
 
     /** Returns the rules for leaving. A termination hook covers the drain even without {@code --drain-timeout}. */

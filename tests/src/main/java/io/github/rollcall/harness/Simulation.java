@@ -219,8 +219,14 @@ public final class Simulation implements AutoCloseable {
     public final class Host implements Timeline {
         private final Set<Task> tasks = new LinkedHashSet<>();
         private boolean isKilled;
+        private Duration clockError = Duration.ZERO;
 
         private Host() {}
+
+        /** Sets how far the time of day of this process is ahead of the true time. */
+        public void clockError(Duration error) {
+            clockError = error;
+        }
 
         /** Returns a new shutdown that uses the simulated clock. */
         public Shutdown shutdown() {
@@ -271,7 +277,7 @@ public final class Simulation implements AutoCloseable {
 
         @Override
         public Instant instant() {
-            return START.plusNanos(now);
+            return START.plusNanos(now).plus(clockError);
         }
 
         @Override

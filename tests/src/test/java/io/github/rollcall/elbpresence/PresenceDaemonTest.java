@@ -124,6 +124,29 @@ class PresenceDaemonTest {
     }
 
     @Test
+    void aHostThatWaitsForItsTurnStaysReady() {
+        aws.targetGroup("api").with("i-peer").failHealthChecks("i-peer");
+        Run run = start("api", "--take-turns", NOTICES);
+        time.sleep(ofMinutes(1));
+        assertThat(monitor.status().notices()).isEmpty();
+
+        run.signal();
+        assertThat(monitor.notReadyBecause()).isNull();
+        time.sleep(ofMinutes(1));
+
+        assertThat(monitor.notReadyBecause()).isNull();
+        assertThat(monitor.status().subjects().get(0).members().get(0).wanted()).isTrue();
+        assertThat(monitor.status().notices()).singleElement().satisfies(notice -> assertThat(notice.text())
+                .contains("until 2026-01-01T00:11:30Z", "tg/api must keep 1 of 2"));
+
+        aws.targetGroup("api").passHealthChecks("i-peer");
+        time.sleep(ofSeconds(33));
+
+        assertThat(monitor.notReadyBecause()).isEqualTo("stopping");
+        assertThat(monitor.status().notices()).isEmpty();
+    }
+
+    @Test
     void aDefectStopsTheDaemonWith70() {
         isIdentityBroken = true;
         time.after(Duration.ofMillis(1), () -> isIdentityBroken = false);

@@ -101,11 +101,20 @@ class SystemdUnitsTest {
 
     @Test
     void bothUnitsThatFollowAServiceHaveTheSameStopProgram() throws IOException {
-        List<String> program = UnitFile.shipped("elb-presence@.service").words("ExecStop");
+        List<String> program = UnitFile.shipped("lbmanager-announce@.service").words("ExecStop");
 
         assertThat(program).anyMatch(word -> word.contains("kill -KILL $MAINPID"));
-        assertThat(UnitFile.shipped("lbmanager-announce@.service").words("ExecStop"))
-                .isEqualTo(program);
+        assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop"))
+                .startsWith(program.toArray(String[]::new));
+    }
+
+    @Test
+    void bothUnitsOfElbPresenceMarkAFinalStopAlike() throws IOException {
+        assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop").stream()
+                        .map(word -> word.replace(" && systemctl -q is-active %i.service", "")))
+                .endsWith(UnitFile.shipped("server-with-presence.service")
+                        .words("ExecStop")
+                        .toArray(String[]::new));
     }
 
     @Test

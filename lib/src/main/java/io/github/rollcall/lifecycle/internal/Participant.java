@@ -1,11 +1,12 @@
 package io.github.rollcall.lifecycle.internal;
 
 import io.github.rollcall.lifecycle.Presence;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A daemon, as {@link ServiceSequence} sees it. Only {@link #stop} may block.
+ * A daemon, as {@link ServiceSequence} sees it. Only {@link #awaitTurn} and {@link #stop} may block.
  *
  * <p>A daemon implements {@code Participant}, and supplies one {@code Route} for each way by which traffic reaches the
  * instance: a {@code TargetRoute} for a load balancer, or a {@code KeyRoute} for keys in etcd.
@@ -22,6 +23,18 @@ public interface Participant {
 
     /** Passes on the routes for a new departure. */
     void routes(Consumer<Route> found);
+
+    /**
+     * Delays the departure after a stop was requested. The instance stays in service meanwhile.
+     *
+     * @param period is over as soon as a notice applies
+     */
+    default void awaitTurn(Period period) {}
+
+    /** Returns a replacement for {@link #routes} for a restart that has taken its turn. It may omit routes. */
+    default Optional<Consumer<Consumer<Route>>> routesOfRestart() {
+        return Optional.empty();
+    }
 
     /** Receives each new or changed notice before a stop, on the thread that polls for notices. */
     void noticed(Presence.Absent notice);

@@ -66,7 +66,11 @@ public final class ServiceSequence {
     public int runDaemon(Participant tool, Monitoring monitoring) {
         timeline.start("stop", () -> {
             Period.until(shutdown, timeline).sleep(Timeline.FOREVER);
-            new Threads(shutdown::fail).watched(() -> monitoring.awaitStop(shutdown, log));
+            new Threads(shutdown::fail).watched(() -> {
+                monitoring.awaitStop(shutdown, log);
+                TriggerTracker.Turn turn = triggers.turn();
+                tool.awaitTurn(turn.period().orUntil(turn::isDeparture));
+            });
             triggers.stop();
         });
         LeaveLimits limits =
@@ -79,8 +83,13 @@ public final class ServiceSequence {
                 period.sleep(Timeline.FOREVER);
                 continue;
             }
+            Optional<Consumer<Consumer<Route>>> some = tool.routesOfRestart().filter(any -> triggers.isPlainStop());
+            if (some.isPresent()) {
+                // A notice ends this departure before it can complete a hook, and the next one leaves every route.
+                period = period.orUntil(() -> !triggers.isPlainStop());
+            }
             LeaveSteps steps = new LeaveSteps(limits, period, log);
-            steps.run(tool::routes);
+            steps.run(some.orElse(tool::routes));
             steps.awaitStop();
             if (!period.isOver()) {
                 steps.reviewAtStop();

@@ -12,6 +12,7 @@ import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
 import java.lang.reflect.Constructor;
@@ -85,6 +86,11 @@ public final class SimulatedPresence {
         /** Requests a stop, as SIGTERM does. */
         public void stop() {
             shutdown.request("SIGTERM");
+        }
+
+        /** Delivers SIGTERM. Unlike {@link #stop}, this lets a daemon wait for its turn. */
+        public void signal() {
+            shutdown.signalled("TERM", Log.of("test"));
         }
 
         /** Ends the process immediately. */

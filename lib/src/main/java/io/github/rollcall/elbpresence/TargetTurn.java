@@ -1,0 +1,110 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.aws.internal.SingleAttempt;
+import io.github.rollcall.elbpresence.TurnRule.Hosts;
+import io.github.rollcall.elbpresence.TurnRule.Seen;
+import io.github.rollcall.elbpresence.TurnRule.Verdict;
+import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.loadbalancer.internal.MemberListing;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** One target while the host waits for its turn. It reads the members, and applies {@link TurnRule}. Thread-safe. */
+@NullMarked
+final class TargetTurn {
+    /** The result of a deregistration. */
+    enum Departure {
+        ACCEPTED,
+        POSTPONED,
+        /** The steps of the departure repeat the request, and report its failure. */
+        REFUSED
+    }
+
+    private final Target target;
+    private final Duration linger;
+    private Seen seen = Seen.NOTHING;
+    private Optional<Hosts> latest = Optional.empty();
+    private Optional<RollcallException> failure = Optional.empty();
+
+    TargetTurn(Target target, Duration linger) {
+        this.target = target;
+        this.linger = linger;
+    }
+
+    Target target() {
+        return target;
+    }
+
+    /** Sends one request, and returns its verdict for the slot. */
+    Verdict read(long slot) {
+        try {
+            MemberListing listing = SingleAttempt.of(target::listing);
+            return judge(Hosts.of(Objects.requireNonNull(target.member()).id(), listing), slot);
+        } catch (RollcallException e) {
+            return failed(e);
+        }
+    }
+
+    private synchronized Verdict judge(Hosts hosts, long slot) {
+        seen = seen.with(hosts);
+        latest = Optional.of(hosts);
+        failure = Optional.empty();
+        return TurnRule.judge(hosts, seen, slot, linger);
+    }
+
+    private synchronized Verdict failed(RollcallException error) {
+        boolean isNew = failure.filter(TargetTurn::isLasting).isEmpty();
+        failure = Optional.of(error);
+        if (!isLasting(error)) {
+            return Verdict.WAIT;
+        }
+        if (isNew) {
+            target.log().warn("cannot take turns in this target: " + error.getMessage());
+        }
+        return Verdict.LEAVE;
+    }
+
+    /** Waiting does not help if the read is denied, or if the target is missing or cannot have this host. */
+    private static boolean isLasting(RollcallException error) {
+        return AwsErrors.isDenied(error) || AwsErrors.isNotFound(error) || error.exit() == ExitCode.CONFIG;
+    }
+
+    /** Sends one request to deregister the host. Only a temporary failure is a reason to keep waiting. */
+    Departure deregister(Period period) {
+        try {
+            return SingleAttempt.of(() -> target.deregister(period)) ? Departure.ACCEPTED : Departure.POSTPONED;
+        } catch (RollcallException e) {
+            synchronized (this) {
+                failure = Optional.of(e);
+            }
+            return e.isTransient() ? Departure.POSTPONED : Departure.REFUSED;
+        }
+    }
+
+    /** Returns true if the last response has listed no other healthy host. */
+    synchronized boolean hasNoOtherHealthyHost() {
+        return latest.filter(hosts -> hosts.otherHealthy() == 0).isPresent();
+    }
+
+    /** Describes what the host waits for in this target. */
+    synchronized String describe() {
+        if (failure.isPresent()) {
+            return target.label() + ": " + failure.get().getMessage();
+        }
+        if (latest.isEmpty()) {
+            return target.label() + " has not responded";
+        }
+        if (!seen.hasOtherHosts()) {
+            return target.label() + " lists no other host, but one may be restarting";
+        }
+        return target.label() + " must keep " + seen.needed() + " of "
+                + Math.max(seen.size(), latest.get().states().size())
+                + " hosts in service, and " + latest.get().otherHealthy() + " of the others "
+                + (latest.get().otherHealthy() == 1 ? "is" : "are") + " healthy";
+    }
+}

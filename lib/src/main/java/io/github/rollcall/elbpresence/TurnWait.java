@@ -1,0 +1,207 @@
+package io.github.rollcall.elbpresence;
+
+import io.github.rollcall.elbpresence.TargetTurn.Departure;
+import io.github.rollcall.elbpresence.TurnRule.Verdict;
+import io.github.rollcall.lifecycle.internal.Period;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.internal.SystemdStop;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps a restarting host in service until {@link TurnRule} lets it leave all its targets in the same slot. For one stop. */
+@NullMarked
+final class TurnWait {
+    /**
+     * The end of the wait.
+     *
+     * @param kept the targets in which the host stays registered
+     * @param deregistered the targets that have just accepted its deregistration
+     */
+    record Turn(Set<Target> kept, Set<Target> deregistered) {}
+
+    /** The hosts of a fleet spread their requests over this part of a slot. */
+    private static final int JITTER_MILLIS = 2_000;
+
+    /** The unit's mark of a final stop is a file, which is polled. */
+    private static final Duration MARK_POLL = Duration.ofSeconds(1);
+
+    /** This is systemd's default time for a service to stop. */
+    private static final Duration SERVER_STOP = Duration.ofSeconds(90);
+
+    private final Log log = Log.of("elb-presence");
+    private final List<TargetTurn> targets;
+    private final TimingOptions timing;
+    private final SystemdStop systemd;
+    private final Period period;
+    private final BiConsumer<String, Runnable> threads;
+    private final Consumer<String> statusPage;
+    private final long start;
+    private final Instant expiry;
+    private String shown = "";
+
+    /**
+     * Creates a wait that begins now.
+     *
+     * @param period ends when the host must leave every target immediately
+     * @param threads starts a named task in the background
+     * @param statusPage receives each new description of the wait
+     */
+    TurnWait(
+            List<Target> targets,
+            TimingOptions timing,
+            SystemdStop systemd,
+            Period period,
+            BiConsumer<String, Runnable> threads,
+            Consumer<String> statusPage) {
+        this.targets = targets.stream()
+                .map(target -> new TargetTurn(target, timing.linger))
+                .toList();
+        this.timing = timing;
+        this.systemd = systemd;
+        this.period = period.orUntil(systemd::isFinal);
+        this.threads = threads;
+        this.statusPage = statusPage;
+        this.start = period.nanoTime();
+        this.expiry = now().plus(timing.longestTurnWait()).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** Returns when the departure may begin. The result is empty if the host must leave every target as in any other stop. */
+    Optional<Turn> run() {
+        if (period.isOver()) {
+            return Optional.empty();
+        }
+        systemd.extendTimeout(timing.longestTurnWait()
+                .plus(timing.stopTimeout)
+                .plus(timing.softDrainAndLinger())
+                .plus(SERVER_STOP));
+        show("half of the hosts must stay in service");
+        // A peer that leaves in the first slot may no longer be listed afterwards.
+        var unused = startForEach(targets, target -> target.read(0));
+        Optional<Turn> turn = Optional.empty();
+        while (turn.isEmpty() && !period.isOver()) {
+            turn = awaitNextSlot();
+        }
+        systemd.status("leaving");
+        if (period.isOver()) {
+            log.info("no longer waiting for its turn, because this is not a restart", "after", period.since(start));
+            return Optional.empty();
+        }
+        turn.get().kept.forEach(target -> target.log()
+                .info("no other host is healthy, so the instance stays registered"));
+        return turn;
+    }
+
+    private Optional<Turn> awaitNextSlot() {
+        long slot = now().toEpochMilli() / TurnRule.SLOT.toMillis() + 1;
+        Instant begin = Instant.ofEpochMilli(slot * TurnRule.SLOT.toMillis());
+        Duration pause = Duration.between(now(), begin)
+                .plusMillis((long) (period.timeline().random() * JITTER_MILLIS));
+        Duration left = timing.longestTurnWait().minus(period.since(start));
+        if (left.compareTo(pause) <= 0) {
+            return sleep(left) ? Optional.of(expire()) : Optional.empty();
+        }
+        if (!sleep(pause)) {
+            return Optional.empty();
+        }
+        Map<TargetTurn, Verdict> verdicts = startForEach(targets, target -> target.read(slot));
+        period.await(() -> verdicts.size() == targets.size(), TurnRule.WINDOW);
+        List<TargetTurn> waiting = where(target -> verdicts.getOrDefault(target, Verdict.WAIT) == Verdict.WAIT);
+        if (!waiting.isEmpty()) {
+            show(describe(waiting));
+            return Optional.empty();
+        }
+        if (now().isBefore(begin) || now().isAfter(begin.plus(TurnRule.WINDOW))) {
+            show("AWS responded too late for this attempt");
+            return Optional.empty();
+        }
+        return deregister(where(target -> verdicts.get(target) == Verdict.LEAVE))
+                .map(done -> new Turn(asSet(where(target -> verdicts.get(target) == Verdict.STAY_REGISTERED)), done));
+    }
+
+    /** A deregistration that is retried could succeed in a later slot, in which the other hosts rely on this one. */
+    private Optional<Set<Target>> deregister(List<TargetTurn> leaving) {
+        Map<TargetTurn, Departure> results = startForEach(leaving, target -> target.deregister(period));
+        period.await(() -> results.size() == leaving.size(), TurnRule.SLOT);
+        List<TargetTurn> postponed = leaving.stream()
+                .filter(target -> results.getOrDefault(target, Departure.POSTPONED) == Departure.POSTPONED)
+                .toList();
+        if (!postponed.isEmpty()) {
+            show(describe(postponed));
+            return Optional.empty();
+        }
+        return Optional.of(asSet(where(target -> results.get(target) == Departure.ACCEPTED)));
+    }
+
+    /** Sends a request for each target concurrently. The map receives each result when it arrives. */
+    private <T> Map<TargetTurn, T> startForEach(List<TargetTurn> some, Function<TargetTurn, T> request) {
+        Map<TargetTurn, T> results = new ConcurrentHashMap<>();
+        for (TargetTurn target : some) {
+            threads.accept(target.target().label(), () -> {
+                results.put(target, request.apply(target));
+                period.wakeup().wake();
+            });
+        }
+        return results;
+    }
+
+    private Turn expire() {
+        log.warn(
+                "the wait for its turn has expired; restarting although requests may fail: " + describe(targets),
+                "after",
+                period.since(start));
+        return new Turn(asSet(where(TargetTurn::hasNoOtherHealthyHost)), Set.of());
+    }
+
+    private List<TargetTurn> where(Predicate<TargetTurn> condition) {
+        return targets.stream().filter(condition).toList();
+    }
+
+    private static Set<Target> asSet(List<TargetTurn> some) {
+        return some.stream().map(TargetTurn::target).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private static String describe(List<TargetTurn> targets) {
+        return targets.stream().map(TargetTurn::describe).collect(Collectors.joining("; "));
+    }
+
+    private void show(String reason) {
+        if (!reason.equals(shown) && !period.isOver()) {
+            shown = reason;
+            String text = "waiting for its turn to restart, at most until " + expiry + ": " + reason;
+            log.info(text);
+            systemd.status(text);
+            statusPage.accept(text);
+        }
+    }
+
+    /** Returns false if the period is over. */
+    private boolean sleep(Duration time) {
+        if (!systemd.canBeFinal()) {
+            return period.sleep(time);
+        }
+        long from = period.nanoTime();
+        for (Duration left = time; left.compareTo(MARK_POLL) > 0; left = time.minus(period.since(from))) {
+            if (!period.sleep(MARK_POLL)) {
+                return false;
+            }
+        }
+        return period.sleep(time.minus(period.since(from)));
+    }
+
+    private Instant now() {
+        return period.timeline().instant();
+    }
+}

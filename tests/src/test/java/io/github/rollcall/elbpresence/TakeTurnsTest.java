@@ -1,0 +1,300 @@
+package io.github.rollcall.elbpresence;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.Balancer.State;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.SimulatedPresence;
+import io.github.rollcall.harness.aws.SimulatedPresence.Run;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restarts one host on a simulated clock. The signal comes 14 seconds before an odd slot. */
+class TakeTurnsTest {
+    private static final String ID = "i-2";
+    private static final String EARLIER = "i-1";
+    private static final String LATER = "i-3";
+    private static final String HEALTH = "DescribeTargetHealth";
+    private static final String DEREGISTER = "DeregisterTargets";
+    private static final String TURNS = "--take-turns --target-group api";
+
+    private final Simulation time = new Simulation(11);
+    private final StrictAws aws = new StrictAws(time).lag(ofSeconds(3));
+    private final Balancer api = aws.targetGroup("api");
+    private final ScalingInstance instance =
+            aws.group("web").terminationHook("drain", ofMinutes(2)).instance(ID);
+    private Duration signalled;
+
+    @AfterEach
+    void close() {
+        time.close();
+    }
+
+    private Run serve(String options) {
+        Run run = new SimulatedPresence(time, aws, options.strip()).daemon(instance);
+        time.sleep(ofSeconds(61));
+        signalled = time.elapsed();
+        return run;
+    }
+
+    private String restart(String options) {
+        return restart(options, run -> {});
+    }
+
+    /** Starts the daemon, prepares the scene, sends the signal, expects exit code 0, and returns the log. */
+    private String restart(String options, Consumer<Run> beforeSignal) {
+        return InProcess.logOf(() -> {
+            Run run = serve(options);
+            beforeSignal.accept(run);
+            run.signal();
+            assertThat(time.runUntil(() -> run.exitCode() != null, ofMinutes(70)))
+                    .isTrue();
+            assertThat(run.exitCode()).isZero();
+        });
+    }
+
+    private long secondsUntilExit() {
+        return time.elapsed().minus(signalled).toSeconds();
+    }
+
+    private long secondsUntilDeregistration() {
+        return aws.calls(DEREGISTER).stream()
+                .filter(StrictAws.Call::isAccepted)
+                .findFirst()
+                .orElseThrow()
+                .time()
+                .minus(signalled)
+                .toSeconds();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"i-1, '', 14", "i-3, '', 29", "i-3, --soft-drain, 29"})
+    void aHostLeavesInItsSlotAndDrainsSoftly(String peer, String option, long seconds) {
+        api.with(peer);
+
+        String log = restart(TURNS + " " + option);
+
+        assertThat(secondsUntilDeregistration()).isBetween(seconds, seconds + 1);
+        assertThat(secondsUntilExit()).isBetween(seconds + 30, seconds + 31);
+        assertThat(aws.calls(DEREGISTER)).hasSize(1);
+        assertThat(log)
+                .contains("waiting for its turn to restart, at most until 2026-01-01T00:11:31Z")
+                .doesNotContain("warning");
+    }
+
+    @Test
+    void withoutTheOptionASignalChangesNothing() {
+        api.with(LATER);
+
+        String log = restart("--soft-drain --target-group api");
+
+        assertThat(aws.calls(StrictAws.ANY))
+                .filteredOn(call -> call.time().compareTo(signalled) >= 0)
+                .extracting(StrictAws.Call::operation)
+                .startsWith(DEREGISTER);
+        assertThat(secondsUntilDeregistration()).isZero();
+        assertThat(log).doesNotContain("turn");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--target-group api", "--target-group api:81", "--elb old --target-group api"})
+    void theOnlyHostStaysRegistered(String targets) {
+        aws.classic("old");
+
+        String log = restart("--take-turns " + targets);
+
+        assertThat(secondsUntilExit()).isBetween(44L, 45L);
+        assertThat(api.registered()).hasSize(1);
+        assertThat(log).contains("the instance stays registered").doesNotContain("warning", "deregistered");
+    }
+
+    @Test
+    void aHostLeavesOnlyTheTargetsThatOthersServe() {
+        Balancer shared = aws.targetGroup("shared").with(EARLIER);
+
+        restart(TURNS + ",shared");
+
+        assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
+        assertThat(shared.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    @Test
+    void aPeerThatVanishesInTheFirstSlotIsAwaited() {
+        api.with(LATER).deregistrationDelay(Duration.ZERO);
+
+        String log = restart(TURNS, run -> {
+            time.after(ofSeconds(1), () -> api.deregister(new Member(LATER, null)));
+            time.after(ofMinutes(2), () -> api.register(new Member(LATER, null)));
+        });
+
+        assertThat(secondsUntilDeregistration()).isBetween(149L, 150L);
+        assertThat(log).contains("tg/api must keep 1 of 2 hosts in service, and 0 of the others are healthy");
+    }
+
+    @Test
+    void theWaitExpiresAndTheHostStaysWhereNoOtherIsHealthy() {
+        api.with(LATER).failHealthChecks(LATER);
+        Balancer shared = aws.targetGroup("shared").with(EARLIER);
+
+        String log = restart(TURNS + ",shared --drain-timeout 60s --linger 20s");
+
+        assertThat(secondsUntilDeregistration()).isEqualTo(680);
+        assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
+        assertThat(shared.state(ID)).isEqualTo(State.DRAINING);
+        assertThat(log).contains("warning: the wait for its turn has expired");
+    }
+
+    @Test
+    void aDaemonThatIsNotReadyDoesNotWait() {
+        api.with(LATER).healthyAfter(ofMinutes(5));
+
+        restart(TURNS);
+
+        assertThat(secondsUntilDeregistration()).isZero();
+    }
+
+    @Test
+    void aStopWithoutASignalDoesNotWait() {
+        serve(TURNS).stop();
+        time.sleep(ofSeconds(1));
+
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unhealthy", "deregistered", "deleted"})
+    void aTargetThatDoesNotNeedTheHostAgrees(String change) {
+        api.with(LATER).failHealthChecks(LATER);
+
+        String log = restart(TURNS, run -> {
+            switch (change) {
+                case "unhealthy" -> api.failHealthChecks(ID);
+                case "deregistered" -> api.deregister(new Member(ID, null));
+                default -> aws.delete(api);
+            }
+        });
+
+        assertThat(secondsUntilExit()).isBetween(14L, 46L);
+        assertThat(api.state(ID).isRegistered()).isEqualTo(change.equals("deleted"));
+        assertThat(log.contains("warning: cannot take turns in this target")).isEqualTo(change.equals("deleted"));
+    }
+
+    @Test
+    void aDeniedReadAgreesWithOneWarning() {
+        api.with(LATER);
+
+        String log = restart(TURNS, run -> {
+            aws.fail(HEALTH, "AccessDenied", ofSeconds(17));
+        });
+
+        assertThat(secondsUntilDeregistration()).isBetween(14L, 15L);
+        assertThat(log).containsOnlyOnce("warning: cannot take turns in this target");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DescribeTargetHealth, Throttling",
+        "DescribeTargetHealth, ServiceUnavailable",
+        "DeregisterTargets, Throttling",
+        "DeregisterTargets, ServiceUnavailable"
+    })
+    void aFailedRequestIsRepeatedOnlyInALaterSlot(String operation, String error) {
+        api.with(EARLIER);
+
+        restart(TURNS, run -> {
+            aws.fail(operation, error, ofSeconds(20));
+        });
+
+        assertThat(secondsUntilDeregistration()).isBetween(44L, 45L);
+        assertThat(aws.calls(operation))
+                .filteredOn(call -> !call.isAccepted())
+                .hasSize(operation.equals(HEALTH) ? 2 : 1);
+    }
+
+    @Test
+    void aDeniedDeregistrationFailsWithoutWaitingLonger() {
+        api.with(EARLIER);
+        Run run = serve(TURNS);
+        aws.deny(DEREGISTER);
+
+        run.signal();
+        time.sleep(ofMinutes(2));
+
+        assertThat(run.exitCode()).isEqualTo(75);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, -4})
+    void aResponseOutsideTheWindowIsNotUsed(int clockStep) {
+        api.with(EARLIER, LATER);
+
+        String log = restart(TURNS, run -> {
+            aws.afterEachCall(call -> {
+                if (call.time().minus(signalled).toSeconds() >= 14) {
+                    run.host().clockError(ofSeconds(clockStep));
+                }
+            });
+        });
+
+        assertThat(secondsUntilDeregistration()).isGreaterThanOrEqualTo(18);
+        assertThat(log).contains("AWS responded too late");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-10, 20})
+    void aNoticeEndsTheWait(int after) {
+        api.with(LATER).failHealthChecks(LATER);
+
+        restart(TURNS + " --leave-on rebalance", run -> {
+            time.after(
+                    ofSeconds(after),
+                    () -> instance.setItem(MetadataServer.REBALANCE, "{\"noticeTime\": \"2026-01-01T00:01:00Z\"}"));
+            time.sleep(ofSeconds(Math.max(0, -after)));
+        });
+
+        assertThat(secondsUntilExit()).isLessThanOrEqualTo(Math.abs(after) + 5);
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    /** The hook arrives during the wait, and during the drain of the other target. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 55})
+    void aHookAlsoDrainsTheTargetThatTheHostWouldKeep(int after) {
+        aws.targetGroup("shared").with(EARLIER);
+
+        restart(TURNS + ",shared --termination-hook drain", run -> {
+            time.after(ofSeconds(after), instance::terminate);
+            time.checkAtEveryStep(() -> assertThat(instance.completions().isEmpty() || api.state(ID) == State.ABSENT)
+                    .isTrue());
+        });
+
+        assertThat(instance.completions()).containsExactly("drain CONTINUE");
+    }
+
+    @Test
+    void deregisterOnlyIgnoresTheOption() {
+        api.with(ID);
+
+        String log = InProcess.logOf(() -> {
+            Run run = new SimulatedPresence(time, aws, TURNS).start(instance, ElbPresenceService::deregisterOnly);
+            time.sleep(ofSeconds(1));
+            assertThat(run.exitCode()).isZero();
+        });
+
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+        assertThat(log).doesNotContain("turn", "warning");
+    }
+}

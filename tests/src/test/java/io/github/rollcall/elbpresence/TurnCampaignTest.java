@@ -1,0 +1,233 @@
+package io.github.rollcall.elbpresence;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.ScalingInstance;
+import io.github.rollcall.harness.aws.SimulatedPresence;
+import io.github.rollcall.harness.aws.StrictAws;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Restarts every host of a simulated fleet, with the real daemon. The signals differ by up to a minute, the clocks by up to 2 seconds,
+ * and reads lag by up to 10 seconds. AWS has its request limits, and another client uses up one of them for a while.
+ */
+@Tag(Tier.SLOW)
+class TurnCampaignTest {
+    private static final Duration RESTART = ofSeconds(3);
+
+    /** A load balancer follows a change of its members after this time. */
+    private static final Duration ROUTING = ofSeconds(3);
+
+    private static final Duration SAMPLE = ofMillis(500);
+    private static final List<String> THROTTLED = List.of(
+            "", StrictAws.ANY, "DescribeTargetHealth", "DeregisterTargets", "DeregisterInstancesFromLoadBalancer");
+
+    enum Targets {
+        INSTANCES("--target-group web"),
+        ADDRESSES("--target-group ips"),
+        CLASSIC("--elb old"),
+        SEVERAL("--target-group web --target-group api --elb old"),
+        BOTH_TYPES("--target-group web --target-group ips");
+
+        private final String options;
+
+        Targets(String options) {
+            this.options = options;
+        }
+    }
+
+    private enum Protocol {
+        SLOTS,
+        /** Each clock is set so that a slot begins at the host's own signal, which turns the slots into pauses. */
+        PAUSES,
+        NONE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noRequestFailsInASmallFleet(Targets targets) {
+        for (long seed = 0; seed < Tier.size(10, 200); seed++) {
+            // Most fleets are small, because one host too many is an outage there.
+            int size = 2 + new Random(seed * 7919).nextInt(seed % 3 == 0 ? 19 : 3);
+
+            assertThat(restartAll(seed, size, targets, Protocol.SLOTS))
+                    .as("seed %d, %d hosts", seed, size)
+                    .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, SEVERAL", "100, ADDRESSES", "200, INSTANCES"})
+    @Tag(Tier.LONG)
+    void noRequestFailsInALargeFleet(int size, Targets targets) {
+        for (long seed = 0; seed < Tier.size(1, 5); seed++) {
+            assertThat(restartAll(seed, size, targets, Protocol.SLOTS))
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void theCampaignFailsIfPausesReplaceTheSlots() {
+        assertThat(LongStream.range(0, 100)).anyMatch(seed -> restartAll(seed, 2, Targets.INSTANCES, Protocol.PAUSES)
+                .contains("no host serves"));
+    }
+
+    @Test
+    void theCampaignFailsWithoutTheOption() {
+        assertThat(restartAll(1, 2, Targets.INSTANCES, Protocol.NONE)).contains("no host serves");
+    }
+
+    /** Returns a line for each fault. */
+    private static String restartAll(long seed, int size, Targets targets, Protocol protocol) {
+        try (Simulation time = new Simulation(seed)) {
+            return String.join("\n", new Fleet(time, targets, protocol).restartAll(size));
+        }
+    }
+
+    private static final class Fleet {
+        private final Simulation time;
+        private final Random random;
+        private final StrictAws aws;
+        private final Protocol protocol;
+        private final String options;
+        private final List<Host> hosts = new ArrayList<>();
+        private final List<Watched> balancers = new ArrayList<>();
+        private final List<String> faults = new ArrayList<>();
+
+        private record Watched(String name, Balancer balancer, Function<Host, String> member) {}
+
+        Fleet(Simulation time, Targets targets, Protocol protocol) {
+            this.time = time;
+            this.random = time.random();
+            this.protocol = protocol;
+            this.aws = new StrictAws(time).lag(ofSeconds(random.nextBoolean() ? 0 : 9), ofSeconds(10));
+            this.options = targets.options + " --drain-timeout 60s "
+                    + (protocol == Protocol.NONE ? "--soft-drain" : "--take-turns");
+            Map<String, Balancer> all = Map.of(
+                    "web", aws.targetGroup("web"),
+                    "api", aws.targetGroup("api"),
+                    "ips", aws.ipTargetGroup("ips").deregistrationDelay(ofMinutes(1)),
+                    "old", aws.classic("old").deregistrationDelay(ofSeconds(random.nextBoolean() ? 0 : 300)));
+            for (String name : List.of("web", "api", "ips", "old")) {
+                if (targets.options.contains(name)) {
+                    Balancer balancer = all.get(name).healthyAfter(ofSeconds(10 + random.nextInt(50)));
+                    balancers.add(new Watched(name, balancer, name.equals("ips") ? host -> host.ip : host -> host.id));
+                }
+            }
+        }
+
+        List<String> restartAll(int size) {
+            for (int number = 0; number < size; number++) {
+                hosts.add(new Host(number));
+                time.sleep(ofSeconds(1));
+            }
+            time.sleep(ofMinutes(2).plusMillis(random.nextInt(60_000)));
+            int skew = List.of(1, 5_000, 20_000, 60_000).get(random.nextInt(4));
+            hosts.forEach(host -> time.after(ofMillis(random.nextInt(skew)), host::signal));
+            String operation = THROTTLED.get(random.nextInt(THROTTLED.size()));
+            Duration length = ofSeconds(random.nextInt(60));
+            time.after(ofSeconds(random.nextInt(30)), () -> aws.throttle(operation, length));
+
+            // A wait that expires takes longer than this.
+            Duration end = time.elapsed().plusMinutes(size > 20 ? 30 : 11);
+            while (faults.isEmpty() && !hosts.stream().allMatch(Host::isBack)) {
+                time.sleep(SAMPLE);
+                hosts.forEach(Host::follow);
+                balancers.forEach(this::sample);
+                if (time.elapsed().compareTo(end) > 0) {
+                    faults.add("the restart did not end");
+                }
+            }
+            return faults;
+        }
+
+        private void sample(Watched watched) {
+            List<Host> routed =
+                    hosts.stream().filter(host -> host.isRouted(watched)).toList();
+            if (routed.isEmpty()) {
+                faults.add("no host serves " + watched.name + " at " + time.elapsed());
+            }
+            routed.stream()
+                    .filter(host -> host.phase == Phase.DOWN)
+                    .forEach(host -> faults.add(host.id + " gets requests from " + watched.name + " while it is down"));
+        }
+
+        private enum Phase {
+            OLD,
+            DOWN,
+            NEW
+        }
+
+        private final class Host {
+            private final String id = "i-%08x".formatted(random.nextInt());
+            private final String ip;
+            private final SimulatedPresence tool;
+            private final ScalingInstance instance = aws.group("fleet").instance(id);
+
+            /** For each load balancer, this has the samples of whether the host was healthy, the latest last. */
+            private final Map<String, List<Boolean>> samples = new HashMap<>();
+
+            private SimulatedPresence.Run run;
+            private Phase phase = Phase.OLD;
+
+            Host(int number) {
+                ip = "10.0.0." + (number + 1);
+                balancers.forEach(watched -> watched.balancer.with(watched.member.apply(this)));
+                tool = new SimulatedPresence(time, aws, options + " --private-ip " + ip);
+                run = tool.daemon(instance);
+                run.host().clockError(ofMillis(random.nextInt(2_000) - 1_000));
+            }
+
+            void signal() {
+                if (protocol == Protocol.PAUSES) {
+                    run.host().clockError(time.elapsed().negated());
+                }
+                run.signal();
+            }
+
+            void follow() {
+                if (phase == Phase.OLD && run.exitCode() != null) {
+                    phase = Phase.DOWN;
+                    time.after(RESTART, () -> {
+                        phase = Phase.NEW;
+                        run = tool.daemon(instance);
+                    });
+                }
+                balancers.forEach(watched -> samples.computeIfAbsent(watched.name, name -> new ArrayList<>())
+                        .add(isHealthy(watched)));
+            }
+
+            boolean isRouted(Watched watched) {
+                List<Boolean> past = samples.get(watched.name);
+                return past.get(Math.max(0, past.size() - 1 - (int) ROUTING.dividedBy(SAMPLE)));
+            }
+
+            private boolean isHealthy(Watched watched) {
+                return watched.balancer.state(watched.member.apply(this)) == Balancer.State.HEALTHY;
+            }
+
+            boolean isBack() {
+                return phase == Phase.NEW && balancers.stream().allMatch(this::isHealthy);
+            }
+        }
+    }
+}
