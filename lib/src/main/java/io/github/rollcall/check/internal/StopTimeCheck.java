@@ -51,8 +51,17 @@ final class StopTimeCheck {
                                 + "s with systemctl edit, or shorten the tool's waits; see docs/install.md#changing-a-setting"));
     }
 
+    /** Returns true if the command waits for its turn after a signal. */
+    boolean takesTurns() {
+        return !exitsByItself() && words.contains("--take-turns");
+    }
+
+    private boolean exitsByItself() {
+        return words.stream().anyMatch(word -> word.matches("--(register-only|deregister-only|status|once)"));
+    }
+
     private Duration needed() {
-        if (words.stream().anyMatch(word -> word.matches("--(register-only|deregister-only|status|once)"))) {
+        if (exitsByItself()) {
             return Duration.ZERO;
         }
         return switch (tool.name()) {

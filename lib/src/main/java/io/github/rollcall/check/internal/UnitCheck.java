@@ -39,6 +39,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code settings file}: A drop-in has replaced {@code ExecStart=}, so that one of the unit's {@code ROLLCALL_} variables
  *       has no effect. Warning.
  *   <li>{@code stop timeout}: {@code TimeoutStopSec} does not exceed the time that the tool may need to stop. Warning.
+ *   <li>{@code taking turns}: The unit cannot tell a restart from a stop, or cannot extend its stop timeout. Warning.
  *   <li>{@code timer}: The timer is disabled, stopped or masked. Warning.
  *   <li>{@code timer}: {@code systemd-analyze calendar} rejects an {@code OnCalendar=}, or the timer cannot be loaded. Failed.
  *   <li>{@code followed service}: A service in {@code BindsTo=} does not exist or is masked. Failed.
@@ -111,7 +112,15 @@ public final class UnitCheck {
         rows.addAll(new RelatedUnits(SYSTEMD, unit).rows());
         if (!files.isFailed()) {
             commands.forEach(command -> rows.addAll(rowsOf(command)));
-            stopTime(defaults).ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
+            List<StopTimeCheck> daemons = daemons(defaults);
+            stopLimit()
+                    .flatMap(limit -> daemons.stream()
+                            .flatMap(daemon -> daemon.against(limit).stream())
+                            .findFirst())
+                    .ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
+            if (daemons.stream().anyMatch(StopTimeCheck::takesTurns)) {
+                rows.add(new Row("taking turns", TurnUnitCheck.of(unit)));
+            }
         }
         return new Report(rows);
     }
@@ -180,13 +189,13 @@ public final class UnitCheck {
     }
 
     /** systemd and the unit's shell expand the variables, so that the check sees the same values as the tool. */
-    private Optional<Finding> stopTime(ToolDefaults tool) {
-        return stopLimit().flatMap(limit -> unit.values("ExecStart").stream()
+    private List<StopTimeCheck> daemons(ToolDefaults tool) {
+        return unit.values("ExecStart").stream()
                 .flatMap(line -> UnitCommand.withEcho(unit, line, tool.name()).stream())
                 .map(echo -> runInCopy(nameOfCopy(), echo, Redirect.DISCARD))
                 .filter(output -> output.exit() == 0)
-                .flatMap(output -> new StopTimeCheck(tool, output.text()).against(limit).stream())
-                .findFirst());
+                .map(output -> new StopTimeCheck(tool, output.text()))
+                .toList();
     }
 
     /** Returns {@code TimeoutStopSec=} from the unit's files or systemd's default, unless it is infinite or malformed. */

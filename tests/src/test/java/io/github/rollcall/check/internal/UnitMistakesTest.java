@@ -56,6 +56,21 @@ class UnitMistakesTest implements Systemd {
         return value.startsWith("*-");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "elb-presence@nginx.service, '', ok, only a restart",
+        "server-with-presence.service, [Service]|ExecStop=/bin/true, ok, only a restart",
+        "server-with-presence.service, [Service]|Type=simple, ok, only a restart",
+        "elb-presence@nginx.service, [Service]|ExecStop=|ExecStop=/bin/true, warning, cannot tell a restart from a stop",
+        "server-with-presence.service, [Service]|Type=simple|NotifyAccess=none, warning, ignores notifications"
+    })
+    void aUnitThatCannotTakeTurnsIsAWarning(String unit, String dropIn, String result, String detail) {
+        Finding finding = TurnUnitCheck.of(example(unit, dropIn));
+
+        assertThat(finding.result()).hasToString(result);
+        assertThat(finding.detail()).contains(detail);
+    }
+
     private List<String> related(String service) {
         return new RelatedUnits(this, example(service, ""))
                 .rows().stream()

@@ -1,0 +1,36 @@
+package io.github.rollcall.check.internal;
+
+import io.github.rollcall.tool.internal.SystemdStop;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks that a unit has what {@code --take-turns} needs. Pure. */
+@NullMarked
+final class TurnUnitCheck {
+    private static final String SECTION = "; see docs/elb-presence.md#taking-turns";
+
+    private TurnUnitCheck() {}
+
+    static Finding of(UnitFile unit) {
+        if (unit.values("ExecStop").stream().noneMatch(line -> line.contains(SystemdStop.MARK))) {
+            return Finding.warning(
+                    unit.name() + " cannot tell a restart from a stop, so a stop or a shutdown also waits for its turn,"
+                            + " and the last host stays registered",
+                    "use the unit of this version, or copy its lines that contain " + SystemdStop.MARK + SECTION);
+        }
+        // systemd accepts the notifications of these types even without NotifyAccess=.
+        if (!last(unit, "Type").startsWith("notify")
+                && last(unit, "NotifyAccess").matches("|none")) {
+            return Finding.warning(
+                    unit.name()
+                            + " ignores notifications, so systemd kills a host that waits longer than TimeoutStopSec",
+                    "set Type=notify with systemctl edit" + SECTION);
+        }
+        return Finding.ok("only a restart waits for its turn");
+    }
+
+    private static String last(UnitFile unit, String key) {
+        List<String> values = unit.values(key);
+        return values.isEmpty() ? "" : values.get(values.size() - 1);
+    }
+}
