@@ -2,6 +2,7 @@ package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.AwsChecks;
+import io.github.rollcall.aws.internal.ClockCheck;
 import io.github.rollcall.aws.internal.MetadataChecks;
 import io.github.rollcall.check.CheckOptions;
 import io.github.rollcall.check.internal.Checklist;
@@ -16,6 +17,7 @@ import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
+import io.github.rollcall.lifecycle.internal.OtherLaunchHooks;
 import io.github.rollcall.loadbalancer.MembershipSearch;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.loadbalancer.internal.AttachmentCheck;
@@ -79,9 +81,12 @@ public final class ElbPresenceCheck {
             // Target groups that are named by their ARNs need no configured region.
             boolean needsRegion =
                     !names.isEmpty() || hooks.isEnabled() || groups.stream().anyMatch(group -> group.region() == null);
+            ClockCheck clock = mode == Mode.DAEMON && timing.takeTurns
+                    ? ClockCheck.forOption("--take-turns", TurnRule.CLOCK_ERROR)
+                    : ClockCheck.DEFAULT;
             Fact<AwsClients> account = needsRegion || groups.isEmpty()
-                    ? AwsChecks.accountFor(list, aws, instance)
-                    : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()));
+                    ? AwsChecks.accountFor(list, aws, instance, clock)
+                    : AwsChecks.account(list, aws, Fact.of(groups.get(0).region()), clock);
             TargetChecks targets = new TargetChecks(list, account, OtherOption::suggest);
             Fact<AttachmentCheck> attachments = account.and(instance, AttachmentCheck::new);
             names.stream()
@@ -176,6 +181,12 @@ public final class ElbPresenceCheck {
         }
         NoticeChecks.add(list, identity, leave, hooks);
         HookChecks.add(list, account, instance, hooks);
+        if (mode != Mode.DEREGISTER_ONLY) {
+            list.addOptional(
+                    "other launch hooks",
+                    account.and(instance, (clients, own) -> new OtherLaunchHooks(clients, own, hooks.launchHook())),
+                    OtherLaunchHooks::check);
+        }
     }
 
     /** The metadata service describes only the instance on which this process runs. */

@@ -36,11 +36,8 @@ class ElbPresenceCheckTest {
             .with("/latest/meta-data/mac", "0e:00:00:00:00:01")
             .with(VPC, "vpc-0123456789abcdef0")
             .with(ZONE, "us-east-1a");
-    private final ScalingInstance instance = aws.group("fleet")
-            .launchHook("ready", HOUR)
-            .terminationHook("drain", HOUR)
-            .instance(ID)
-            .on(metadata);
+    private final ScalingInstance instance =
+            aws.group("fleet").terminationHook("drain", HOUR).instance(ID).on(metadata);
     private final IamProxy iam = IamProxy.before(aws.url())
             .answer("elasticloadbalancing:DescribeLoadBalancers", ElbPresenceCheckTest::describe);
 
@@ -103,6 +100,7 @@ class ElbPresenceCheckTest {
 
     @Test
     void everyActionForHooksIsTestedWhileAHookWaits() {
+        aws.group("fleet").launchHook("ready", HOUR);
         instance.terminate();
 
         new CheckProof(iam, IamPolicy.of("elb-presence", "lifecycle-hooks").with("GROUP", "fleet"), this::state)
@@ -117,6 +115,7 @@ class ElbPresenceCheckTest {
 
     @Test
     void aGoodSetUpIsOkAndRunsNoCommand(@TempDir Path folder) {
+        aws.group("fleet").launchHook("ready", HOUR);
         aws.notRunning(NOBODY);
         instance.launch();
         Path touched = folder.resolve("touched");
@@ -128,6 +127,25 @@ class ElbPresenceCheckTest {
         assertThat(report.checks()).hasSizeGreaterThan(24).allMatch(row -> row.result()
                 .equals("ok"));
         assertThat(touched).doesNotExist();
+    }
+
+    @Test
+    void theLaunchHooksOfOtherSoftwareAreAWarning() {
+        aws.group("fleet").launchHook("ready", HOUR);
+        aws.group("fleet").launchHook("CodeDeploy-managed-automatic-launch-deployment-hook", HOUR);
+        InProcess tool = check("--target-group", "api");
+
+        CheckReport.Row withOwn =
+                CheckReport.of(tool.args("--launch-hook", "ready").run()).row("other launch hooks");
+        CheckReport.Row withoutOwn = CheckReport.of(tool.run()).row("other launch hooks");
+        aws.deny("DescribeLifecycleHooks");
+        CheckReport denied = CheckReport.of(tool.run());
+
+        assertThat(withOwn.result()).isEqualTo("warning");
+        assertThat(withOwn.detail()).endsWith("launch hook CodeDeploy-managed-automatic-launch-deployment-hook");
+        assertThat(withoutOwn.detail()).endsWith("deployment-hook, ready");
+        assertThat(denied.row("other launch hooks").result()).isEqualTo("not checked");
+        assertThat(denied.exit()).isZero();
     }
 
     @Test
@@ -254,7 +272,10 @@ class ElbPresenceCheckTest {
                 .allSatisfy(row -> assertThat(row.remedy()).contains("remove only ELB", "AutoScaling.1"));
         assertThat(report.row("tg/loose attachment").result()).isEqualTo("ok");
         assertThat(report.row("tg/loose attachment").detail()).startsWith("not attached");
-        assertThat(aws.calls("DescribeAutoScalingInstances")).hasSize(1);
+        assertThat(aws.calls("DescribeAutoScalingGroups")).hasSize(1);
+        assertThat(aws.calls("DescribeAutoScalingInstances"))
+                .as("one for all attachments, and one for the launch hooks")
+                .hasSize(2);
     }
 
     @Test

@@ -26,16 +26,22 @@ public final class AwsChecks {
 
     /** Adds the rows that every tool with AWS calls has, and returns the clients once they have a region and credentials. */
     public static Fact<AwsClients> account(Checklist list, AwsClients aws) {
-        return accountOf(list, aws, Fact.of(Optional.empty()));
+        return accountOf(list, aws, Fact.of(Optional.empty()), ClockCheck.DEFAULT);
     }
 
     /** Adds the same rows for a tool that acts for an instance, and compares the region with that instance's region. */
     public static Fact<AwsClients> accountFor(Checklist list, AwsClients aws, Fact<InstanceIdentity> instance) {
-        return accountOf(list, aws, instance.optional());
+        return accountFor(list, aws, instance, ClockCheck.DEFAULT);
+    }
+
+    /** Adds those rows with the given check of the clock. */
+    public static Fact<AwsClients> accountFor(
+            Checklist list, AwsClients aws, Fact<InstanceIdentity> instance, ClockCheck clock) {
+        return accountOf(list, aws, instance.optional(), clock);
     }
 
     private static Fact<AwsClients> accountOf(
-            Checklist list, AwsClients aws, Fact<Optional<InstanceIdentity>> instance) {
+            Checklist list, AwsClients aws, Fact<Optional<InstanceIdentity>> instance, ClockCheck clock) {
         ClientDetails details = aws;
         record Regions(String used, Optional<String> ofInstance) {}
         Fact<Regions> regions = list.find(
@@ -44,7 +50,7 @@ public final class AwsChecks {
                 known -> new Regions(
                         aws.region(), known.map(InstanceIdentity::region).filter(name -> !name.isBlank())),
                 found -> region(found.used(), details.regionOrigin(), found.ofInstance()));
-        return account(list, aws, regions.map(Regions::used));
+        return account(list, aws, regions.map(Regions::used), clock);
     }
 
     private static Finding region(String used, String origin, Optional<String> ofInstance) {
@@ -58,6 +64,11 @@ public final class AwsChecks {
 
     /** Adds the same rows without the region, for a tool that takes its regions from elsewhere, such as keys or ARNs. */
     public static Fact<AwsClients> account(Checklist list, AwsClients aws, Fact<String> region) {
+        return account(list, aws, region, ClockCheck.DEFAULT);
+    }
+
+    /** Adds those rows with the given check of the clock. */
+    public static Fact<AwsClients> account(Checklist list, AwsClients aws, Fact<String> region, ClockCheck clock) {
         ClientDetails details = aws;
         // The call to STS comes first, because it can make the clients replace a revoked key from a boto file.
         Fact<Caller> caller = list.find(
@@ -65,7 +76,7 @@ public final class AwsChecks {
                 region,
                 name -> {
                     var unused = details.credentials(name);
-                    return caller(list, aws, name);
+                    return caller(list, aws, name, clock);
                 },
                 found -> credentials(details));
         Fact<Caller> accepted = list.find(IDENTITY, caller, found -> found, Caller::identity);
@@ -84,7 +95,7 @@ public final class AwsChecks {
     private record Caller(Finding identity, Finding clock) {}
 
     /** {@code GetCallerIdentity} needs no permission. */
-    private static Caller caller(Checklist list, AwsClients aws, String region) {
+    private static Caller caller(Checklist list, AwsClients aws, String region, ClockCheck clock) {
         StsClient sts;
         try {
             sts = aws.client(StsClient.builder(), region);
@@ -100,7 +111,7 @@ public final class AwsChecks {
                     response.arn() == null
                             ? Finding.notChecked("the response of STS names no identity")
                             : Finding.ok(response.arn()),
-                    clock(Optional.of(response.sdkHttpResponse()), sent));
+                    compare(clock, Optional.of(response.sdkHttpResponse()), sent));
         } catch (RollcallException e) {
             Optional<SdkHttpResponse> response = e.getCause() instanceof AwsServiceException refusal
                             && !AwsErrors.code(e).isEmpty()
@@ -114,11 +125,11 @@ public final class AwsChecks {
                     ? Finding.failed(e)
                     : Finding.notChecked(
                             "sts:GetCallerIdentity failed: " + e.problem(), "allow this host to reach STS");
-            return new Caller(identity, clock(response, sent));
+            return new Caller(identity, compare(clock, response, sent));
         }
     }
 
-    private static Finding clock(Optional<SdkHttpResponse> response, Instant sent) {
-        return ClockCheck.compare(response.flatMap(http -> http.firstMatchingHeader("Date")), sent, Instant.now());
+    private static Finding compare(ClockCheck clock, Optional<SdkHttpResponse> response, Instant sent) {
+        return clock.compare(response.flatMap(http -> http.firstMatchingHeader("Date")), sent, Instant.now());
     }
 }

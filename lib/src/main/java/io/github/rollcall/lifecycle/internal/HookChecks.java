@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
  */
 @NullMarked
 public final class HookChecks {
-    private static final String LAUNCHING = "autoscaling:EC2_INSTANCE_LAUNCHING";
+    static final String LAUNCHING = "autoscaling:EC2_INSTANCE_LAUNCHING";
     private static final String TERMINATING = "autoscaling:EC2_INSTANCE_TERMINATING";
 
     private record Caller(AwsClients aws, InstanceIdentity instance) {}

@@ -196,9 +196,23 @@ class AwsChecksTest {
     void comparesTheClockDespiteASlowResponse(int offset, String result, String detail) {
         Instant sent = Instant.parse("2026-01-01T00:00:00Z").plusSeconds(offset);
 
-        Finding finding = ClockCheck.compare(Optional.of("Thu, 01 Jan 2026 00:00:00 GMT"), sent, sent.plusSeconds(10));
+        Finding finding =
+                ClockCheck.DEFAULT.compare(Optional.of("Thu, 01 Jan 2026 00:00:00 GMT"), sent, sent.plusSeconds(10));
 
         assertThat(finding.result()).hasToString(result);
         assertThat(finding.detail()).startsWith(detail);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-900, ok", "1900, ok", "-1100, warning", "2100, warning"})
+    void anOptionCanNeedAMoreExactClock(int offsetMillis, String result) {
+        Instant sent = Instant.parse("2026-01-01T00:00:00Z").plusMillis(offsetMillis);
+
+        Finding finding = ClockCheck.forOption("--take-turns", Duration.ofSeconds(1))
+                .compare(Optional.of("Thu, 01 Jan 2026 00:00:00 GMT"), sent, sent);
+
+        assertThat(finding.result()).hasToString(result);
+        assertThat(finding.detail().endsWith("--take-turns needs a difference below 1s"))
+                .isEqualTo(result.equals("warning"));
     }
 }
