@@ -1,7 +1,8 @@
 ---
 # Restarts nginx on one host at a time, and stops at a host that does not return to its load balancers:
 #   ansible-playbook -i inventory examples/ansible/restart.yml
-# For a change of configuration, prefer a reload, which leaves the instance registered.
+# Use it for a new release or configuration. The control node needs the AWS CLI. For another target group, add -e target_group=NAME.
+# For a classic load balancer, set count_healthy to a command that prints the number of instances in service.
 - name: Restart nothing while a host is still out after an earlier failure
   hosts: all
   any_errors_fatal: true
@@ -17,7 +18,21 @@
   serial: 1
   become: true
   gather_facts: false
+  vars:
+    target_group: web
+    count_healthy: >-
+      aws elbv2 describe-target-health --query "length(TargetHealthDescriptions[?TargetHealth.State=='healthy'])"
+      --target-group-arn "$(aws elbv2 describe-target-groups --names {{ target_group | quote }}
+      --query 'TargetGroups[0].TargetGroupArn' --output text)"
   tasks:
+    - name: Require another healthy target
+      ansible.builtin.shell: "{{ count_healthy }}"
+      delegate_to: localhost
+      become: false
+      register: healthy
+      changed_when: false
+      failed_when: healthy.rc != 0 or healthy.stdout | int < 2
+
     - name: Drain the instance, and restart nginx
       ansible.builtin.systemd:
         name: nginx

@@ -3,7 +3,7 @@
 #   ansible-playbook -i inventory examples/ansible/site.yml -e rollcall_url=https://rollcall.example.com -e rollcall_version=VERSION
 # It reaches only running hosts. For new instances, see docs/install.md#changing-a-setting
 # This play does not restart nginx. Use restart.yml for that.
-# With 0.8.0 or later, consider adding OPTIONS=--soft-drain to the options. See docs/elb-presence.md#soft-drain.
+# With 0.11.0 or later, add OPTIONS=--take-turns to the options. See docs/elb-presence.md#taking-turns.
 - name: The instances are in the load balancer web while nginx runs
   hosts: all
   serial: 1

@@ -5,8 +5,8 @@
     name: "{{ rollcall_unit }}"
     state: restarted
   throttle: 1
-  # The task fails if the instance is not in service within this time.
-  async: 900
+  # The task fails if the instance is not in service within this time. With --take-turns, the restart can first wait 11 minutes.
+  async: 1800
   poll: 5
   when:
     - rollcall_restart and rollcall_unit | length > 0

@@ -111,7 +111,10 @@ class OtherMethodsBootTest extends WebScene {
                 .isEqualTo("active\n");
 
         String server = mainPid("nginx");
-        assertThat(guest.sh(play.replace("site.yml", "restart.yml") + " >&2; systemctl is-active " + UNIT))
+        String restart = play.replace("site.yml", "restart.yml") + " -e '{\"count_healthy\": \"echo %d\"}'";
+        assertThat(guest.run(restart.formatted(1)).out()).containsPattern("Require another healthy target.*\nfatal");
+        assertThat(mainPid("nginx")).isEqualTo(server);
+        assertThat(guest.sh(restart.formatted(2) + " >&2; systemctl is-active " + UNIT))
                 .as("a restart of nginx continues with the next host when this one is in service again")
                 .isEqualTo("active\n");
         assertThat(mainPid("nginx")).isNotEqualTo(server);
