@@ -105,7 +105,8 @@ class TrafficBench {
                 Contender.NO_TOOL,
                 Contender.boto3(),
                 Contender.elbPresence(tool),
-                Contender.elbPresence(tool, "--soft-drain"));
+                Contender.elbPresence(tool, "--soft-drain"),
+                Contender.elbPresence(tool, "--take-turns"));
         return Stream.of(Scene.values())
                 .flatMap(scene -> contenders.stream().map(contender -> new Row(scene, contender)))
                 .filter(row -> selection.matcher(row.name()).find())

@@ -3,6 +3,7 @@ package io.github.rollcall.harness.traffic;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.ToolCommand;
 import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -100,7 +101,14 @@ final class WebHost implements AutoCloseable {
 
     /** Returns false if the daemon has exited with an error. */
     private boolean stopDaemon() {
-        Optional<Integer> exitCode = daemon.map(run -> run.signal("TERM").exit());
+        Optional<Integer> exitCode = daemon.map(run -> {
+            run.signal("TERM");
+            // A host that waits for its turn can need longer than ToolRun.exit allows.
+            Awaitility.await(id() + " has stopped")
+                    .atMost(ToolRunner.LONG_PATIENCE)
+                    .until(() -> !run.isAlive());
+            return run.exit();
+        });
         exitCode.ifPresent(exitCodes::add);
         return exitCode.orElse(0) == 0;
     }
