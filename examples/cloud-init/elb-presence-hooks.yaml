@@ -8,7 +8,7 @@ write_files:
   - path: /etc/default/elb-presence-nginx
     content: |
       TARGET_GROUP=web
-      OPTIONS=--launch-hook ready --termination-hook drain
+      OPTIONS=--launch-hook ready --termination-hook drain --take-turns
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-elb-presence
     permissions: '0755'

@@ -2,13 +2,12 @@
 # Runs nginx and keeps the instance in the target group "web". For a classic load balancer, set ELB_NAME instead. The instance
 # also leaves on a Spot notice or a scale-in, unless you add LEAVE_ON=none.
 # The instance's role needs the policy examples/iam/elb-presence.json.
-# Set the target group's deregistration delay below 60 seconds, or add --soft-drain as docs/guides/fleet.md shows.
-# Otherwise every stop exits with 75.
 # It is written for Debian, Ubuntu and Amazon Linux 2023.
 # Use the copy in a release or publication, which has the URL and the installer's digest.
 write_files:
   - path: /etc/default/elb-presence-nginx
     content: |
+      OPTIONS=--take-turns
       TARGET_GROUP=web
   # cloud-init runs this script before runcmd, and again at each boot until the script succeeds and deletes itself.
   - path: /var/lib/cloud/scripts/per-boot/rollcall-elb-presence

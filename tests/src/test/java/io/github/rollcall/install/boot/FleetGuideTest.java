@@ -27,7 +27,7 @@ class FleetGuideTest extends GuideScene {
         guide.run(workstation, "download/elb-presence.yaml");
         Guest first = launched();
         guide.run(first, "--check-unit");
-        awaitSoftDrain(first);
+        awaitTakingTurns(first);
         assertThat(status()).isEqualTo(200);
 
         guide.save(workstation, "aws:SourceVpc", "bucket.json");
@@ -42,14 +42,14 @@ class FleetGuideTest extends GuideScene {
         assertThat(fleet.balancer().registered()).hasSize(1);
         guide.run(workstation, "aws s3 sync mirror");
         guide.run(second, "per-boot");
-        awaitSoftDrain(second);
+        awaitTakingTurns(second);
         assertThat(fleet.balancer().registered()).hasSize(2);
 
         Path bundles = provideTheBundle();
         guide.run(workstation, "./jbang publish");
         assertThat(bundles).isDirectoryNotContaining("glob:**/clustercron*");
         fleet.resize(3);
-        awaitSoftDrain(launched());
+        awaitTakingTurns(launched());
         assertThat(fleet.balancer().registered()).hasSize(3);
         guide.assertFollowed();
     }
@@ -63,15 +63,15 @@ class FleetGuideTest extends GuideScene {
 
         launchWithOwnUserData();
 
-        awaitSoftDrain(launched());
+        awaitTakingTurns(launched());
         assertThat(status()).isEqualTo(200);
     }
 
     /** Waits until the instance is in service, and expects its daemon to have the option. */
-    private static void awaitSoftDrain(Guest guest) {
+    private static void awaitTakingTurns(Guest guest) {
         guest.awaitActive(WebScene.UNIT);
         assertThat(guest.sh("cat /proc/$(systemctl show --value -p MainPID " + WebScene.UNIT + ")/cmdline"))
-                .contains("--soft-drain");
+                .contains("--take-turns");
     }
 
     /** Waits for the next instance, and returns its guest. */

@@ -112,7 +112,12 @@ class UpgradeBootTest extends GuideScene {
     private void prepareTheRollback(Guest guest, String dropIn) {
         String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
         guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
-        guide.run(guest, "s/--soft-drain//");
+        guest.sh("sed -i 's/^OPTIONS=/&--take-turns /' /etc/default/elb-presence-nginx");
+        guide.run(guest, "s/--take-turns/");
+        assertThat(guest.sh("cat /etc/default/elb-presence-nginx"))
+                .containsOnlyOnce("--soft-drain")
+                .doesNotContain("--take-turns");
+        guide.run(guest, "'s/--soft-drain//'");
         guide.save(guest, dropIn, dropIns + "/override.conf");
     }
 

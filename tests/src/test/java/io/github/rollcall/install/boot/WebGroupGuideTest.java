@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.install.boot.Fleet.Instance;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ class WebGroupGuideTest extends GuideScene {
         provideSsh(instances);
         List<String> servers = nginxProcesses(instances);
         List<Integer> statuses = sendRequests();
+        String restart = guide.block("systemctl restart nginx\n").commands();
 
         guide.run(workstation, "HealthCheckType");
         grantThePolicy();
@@ -33,9 +35,17 @@ class WebGroupGuideTest extends GuideScene {
         assertThat(installAndCheck(instances))
                 .contains(
                         "attached to the Auto Scaling group web, which does not use ELB", "warning: 1,", "Spot notice");
-        instances.forEach(instance -> guide.run(instance.guest(), "systemctl reload"));
         assertThat(nginxProcesses(instances)).isEqualTo(servers);
         assertThat(aws.calls("DeregisterTargets")).isZero();
+
+        instances.stream()
+                .map(instance ->
+                        instance.guest().enter().args("sh", "-c", restart).start())
+                .toList()
+                .forEach(run -> assertThat(run.exit(ToolRunner.LONG_PATIENCE)).isZero());
+        instances.forEach(instance -> instance.guest().awaitActive(WebScene.UNIT));
+        assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
+        servers = nginxProcesses(instances);
 
         assertThat(guide.run(workstation, "for host in")).doesNotContain("stopped");
         assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
@@ -54,11 +64,14 @@ class WebGroupGuideTest extends GuideScene {
                         () -> fleet.balancer().registered().size() == 1);
         guide.run(workstation, "uniq -c");
         assertKillLosesNothing(interrupted, statuses);
+        assertThat(guide.run(workstation, "for host in"))
+                .as("the unit starts although a notice keeps its instance out of service")
+                .contains("stopped: fewer than two healthy targets");
 
         // The last serving host comes first in the loop, as it does in a second run after a failure.
         Instance last = instances.get(0);
         List<String> untouched = nginxProcesses(List.of(last));
-        interrupted.guest().sh("echo mistake >> /etc/nginx/nginx.conf");
+        interrupted.guest().sh("systemctl stop nginx; echo mistake >> /etc/nginx/nginx.conf");
         fleet.balancer().deregistrationDelay(Duration.ZERO);
         assertThat(guide.run(workstation, "for host in")).contains("stopped: check " + interrupted.id());
         assertThat(nginxProcesses(List.of(last))).isEqualTo(untouched);
@@ -73,7 +86,7 @@ class WebGroupGuideTest extends GuideScene {
         List<Integer> statuses = sendRequests();
 
         grantThePolicy();
-        guide.with("OPTIONS=--soft-drain\n", guide.block(HOOK_OPTIONS).text());
+        guide.with("OPTIONS=--take-turns\n", guide.block(HOOK_OPTIONS).text());
         writeTheUserData();
         guide.run(workstation, "put-lifecycle-hook");
         guide.run(workstation, "modify-target-group-attributes");
