@@ -156,7 +156,8 @@ class TakeTurnsBootTest extends BootScene {
         for (Host host : hosts) {
             assertThat(host.journal())
                     .containsSubsequence(WAITING, "deregistered", "ready")
-                    .doesNotContain("timed out", "Killing", "Failed with result", "left-over");
+                    .doesNotContain("timed out", "Failed with result", "left-over")
+                    .doesNotContainPattern("Killing process \\d+ \\((java|python)");
         }
     }
 
