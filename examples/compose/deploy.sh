@@ -235,6 +235,20 @@ END
   done
 }
 
+# Compose adds its override file unless files are named, so starting with -f may have left that file out on purpose.
+warn_about_gained_override() {
+  if is_chosen COMPOSE_FILE; then return; fi
+  for container in $new; do sample=$container; done
+  new_label=$(label project.config_files "$sample")
+  case $new_label in *compose.override.y*ml) ;; *) return 0 ;; esac
+  for container in $old; do
+    label project.config_files "$container" | grep -Eq 'compose\.override\.ya?ml' && continue
+    say "warning: the new replicas are configured from ${new_label##*/}, but the old replicas were not; \
+to leave that file out, name all files of $service in COMPOSE_FILE, and deploy again"
+    break
+  done
+}
+
 # Runs a form of docker compose up that adds the new replicas to the old ones, and sets new to their IDs.
 # Without input, Compose keeps a volume that has changed. Recreating it would stop the old replicas.
 scale_up() {
@@ -245,18 +259,20 @@ scale_up() {
   [ -n "$is_up" ] || roll_back "the new replicas could not be started"
 }
 
-# This script starts no dependency. Compose prints its configuration with a fixed indentation.
+# This script starts no dependency, and Compose skips pre_start while a replica runs.
+# Compose prints its configuration with a fixed indentation.
 warn_about_skipped_jobs() {
   docker compose config 2>/dev/null | tr -d "\"'" | awk -v service="$service" '
     /^[^ ]/ { section = $1 }
     /^  [^ ]/ { name = $1 }
     /^    [^ ]/ { setting = $1 }
     /^      [^ ]/ { job = $1; sub(/:$/, "", job) }
-    /^        condition: service_completed_successfully$/ {
-      if (section == "services:" && name == service ":" && setting == "depends_on:") print job
-    }' | while read -r job; do
-    say "warning: $service depends on $job, which this script does not run; \
-to run it, use the same COMPOSE_ variables with: docker compose run --rm --no-deps $job"
+    section != "services:" || name != service ":" { next }
+    /^    pre_start:/ { print service " COMMAND|has a pre_start hook" }
+    /^        condition: service_completed_successfully$/ && setting == "depends_on:" { print job "|depends on " job }
+  ' | while IFS='|' read -r arguments reason; do
+    say "warning: $service $reason, which this script does not run; \
+to run it, use the same COMPOSE_ variables with: docker compose run --rm --no-deps $arguments"
   done
 }
 
@@ -334,8 +350,10 @@ scale_up env COMPOSE_REMOVE_ORPHANS=false COMPOSE_IGNORE_ORPHANS=true docker com
 if [ -n "$new" ]; then
   require_same_files config_files COMPOSE_FILE
   require_same_files environment_file COMPOSE_ENV_FILES .env
+  warn_about_gained_override
 fi
-scale_up docker compose up --detach
+# The first command has built or pulled the image.
+scale_up docker compose up --detach --no-build --pull never
 
 # If an old and a new replica share /dev/shm, the marker would withdraw both.
 is_shared=

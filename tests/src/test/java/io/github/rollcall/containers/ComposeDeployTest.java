@@ -202,6 +202,46 @@ class ComposeDeployTest {
     }
 
     @Test
+    void skippedPreStartStepsCauseAWarning() throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        shop.override(FAST + ", volumes: ['" + data + ":/data'], pre_start: [{command: [touch, /data/migrated]}]");
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        Files.delete(data.resolve("migrated"));
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(data).isEmptyDirectory();
+        assertThat(run.err().lines().filter(line -> line.startsWith("deploy.sh: ")))
+                .singleElement()
+                .asString()
+                .contains("warning", "pre_start")
+                .endsWith("docker compose run --rm --no-deps api COMMAND");
+        shop.compose("run", "--rm", "--no-deps", "api", "touch", "/data/migrated");
+        assertThat(data.resolve("migrated")).exists();
+    }
+
+    @Test
+    void anImageIsBuiltOnceAndTheReplicasRunIt() throws IOException {
+        Path context = Files.createDirectory(folder.resolve("context"));
+        Files.writeString(context.resolve("Dockerfile"), "FROM nginx:stable-alpine\nLABEL built=yes\n");
+        shop.override(FAST);
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        shop.override(
+                FAST + ", image: shop-api, pull_policy: build, build: {no_cache: true, context: '" + context + "'}");
+
+        // The classic builder needs no plugin.
+        ToolRunner.Run run = deploy(0).env("DOCKER_BUILDKIT", "0").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.out() + run.err()).containsOnlyOnce("LABEL built=yes");
+        assertThat(docker.docker("inspect", "--format", "{{.Image}}", all().get(0)))
+                .isEqualTo(docker.docker("image", "inspect", "--format", "{{.Id}}", "shop-api"));
+    }
+
+    @Test
     void crashingReplicasAreReplacedDespiteAnInterruption() throws IOException {
         shop.override(FAST + ", command: 'sh -c \"exit 1\"'");
         shop.compose("up", "-d", "--scale", "api=2");

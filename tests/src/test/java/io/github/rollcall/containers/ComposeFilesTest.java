@@ -162,8 +162,28 @@ class ComposeFilesTest {
         Files.move(second.resolve("live.env"), second.resolve(".env"));
         Files.move(second.resolve("live.yaml"), second.resolve("compose.override.yaml"));
 
-        assertThat(messages(run(second, DEPLOY, 0))).isEmpty();
+        assertThat(messages(run(second, "COMPOSE_FILE=compose.yaml:compose.override.yaml " + DEPLOY, 0)))
+                .isEmpty();
         assertThat(production()).hasSize(1).isEqualTo(containers());
+    }
+
+    @Test
+    void aGainedOverrideFileCausesOneWarningWhoseRemedyWorks() throws IOException {
+        Path release = release("1");
+        Files.writeString(release.resolve("compose.override.yaml"), "services: {api: {labels: {debug: enabled}}}\n");
+        start(release, "docker compose -f compose.yaml up --detach");
+
+        assertThat(messages(run(release, DEPLOY, 0)))
+                .singleElement()
+                .asString()
+                .contains("warning", "compose.override.yaml", "COMPOSE_FILE");
+        assertThat(messages(run(release, DEPLOY, 0)))
+                .as("the old replicas have the file too")
+                .isEmpty();
+        assertThat(containers("label=debug")).hasSize(1);
+
+        run(release, "COMPOSE_FILE=compose.yaml " + DEPLOY, 0);
+        assertThat(containers("label=debug")).isEmpty();
     }
 
     @Test
