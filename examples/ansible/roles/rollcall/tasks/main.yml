@@ -36,12 +36,14 @@
   when: rollcall_unit | length > 0
   notify: Restart the unit
 
-- name: Copy the timer
+- name: Copy the timer, unless the host has one
   ansible.builtin.copy:
     src: "{{ rollcall_home }}/lib/systemd/system/{{ rollcall_unit | regex_replace('@.*', '@') }}.timer"
     dest: /etc/systemd/system/
     remote_src: true
     mode: "0644"
+    # An existing file can have the user's own schedule.
+    force: false
   when: rollcall_unit.endswith('.timer')
   notify: Restart the unit
 

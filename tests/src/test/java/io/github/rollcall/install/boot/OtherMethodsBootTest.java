@@ -135,14 +135,19 @@ class OtherMethodsBootTest extends WebScene {
 
     @Test
     @Tag(Tier.LONG)
-    void ansibleStartsTheTimerOfAJob() throws Exception {
-        String play = bootForAnsible("clustercron");
+    void ansibleStartsTheTimerOfAJobAndKeepsAnExistingTimer() throws Exception {
+        String play = bootForAnsible("clustercron")
+                + " -e rollcall_tool=clustercron -e rollcall_unit=clustercron@report.timer"
+                + " -e rollcall_options_file=clustercron-report";
 
-        guest.sh(play + " -e rollcall_tool=clustercron -e rollcall_unit=clustercron@report.timer"
-                + " -e rollcall_options_file=clustercron-report");
+        guest.sh(play);
 
         guest.awaitActive("clustercron@report.timer");
         assertThat(guest.sh("systemctl cat clustercron@report.service")).contains("/usr/local/bin/clustercron");
+
+        guest.sh("sed -i 's/^OnCalendar=.*/OnCalendar=2199-01-01/' /etc/systemd/system/clustercron@.timer");
+        guest.sh(play + " --start-at-task 'Copy the unit'");
+        assertThat(guest.sh("systemctl cat clustercron@report.timer")).contains("OnCalendar=2199-01-01");
     }
 
     /** Boots the guest with Ansible, and returns the command that runs the example's play. */
