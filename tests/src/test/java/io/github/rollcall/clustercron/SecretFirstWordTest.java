@@ -60,6 +60,19 @@ class SecretFirstWordTest extends JobScene {
     }
 
     @Test
+    void windowsLineEndingsAreNamedByTheRunAndTheCheck() {
+        Run run = tool().args(withCommand(SLOT, "true\r")).run();
+        Run check = tool().args(withCommand(SLOT + " --check", "true\r")).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(127);
+        assertThat(check.exit()).as("%s", check).isEqualTo(78);
+        assertThat(List.of(run.err(), check.out())).allSatisfy(text -> assertThat(text)
+                .contains("'true\\r'", "carriage return")
+                .doesNotContain("white space"));
+        assertThat(onlyJob().get("job").getAsString()).matches("true-\\p{XDigit}+");
+    }
+
+    @Test
     @Tag(Tier.LONG)
     void onlyALeakedNameDiffersFromVersion090AndItCanBeForgotten() throws IOException {
         ToolRunner earlier = Release.V0_9_0

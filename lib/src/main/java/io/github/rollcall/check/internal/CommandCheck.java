@@ -27,8 +27,8 @@ public final class CommandCheck {
             Optional<ShellText> text = ShellText.of(name, SearchPath.of(System.getenv()));
             return Finding.failed(
                     ExitCode.CONFIG,
-                    Printable.quote(text.map(ShellText::shown).orElse(name)) + ": no such command",
-                    text.isPresent() ? ShellText.REMEDY : "install it, or give its absolute path");
+                    text.map(ShellText::quoted).orElse(Printable.quote(name)) + ": no such command",
+                    text.map(ShellText::remedy).orElse("install it, or give its absolute path"));
         }
         return found.stream()
                 .filter(SearchPath::isExecutable)

@@ -12,12 +12,10 @@ import org.jspecify.annotations.NullMarked;
  * quotes. Such text may contain a secret, so only its beginning is kept.
  *
  * @param shown the text before the first equals sign or white space
+ * @param hasWindowsLineEnding whether the rest of the word is only a carriage return
  */
 @NullMarked
-public record ShellText(String shown) {
-    public static final String REMEDY =
-            "the first word contains '=' or white space, so write env NAME=VALUE COMMAND, or sh -c 'COMMAND'";
-
+public record ShellText(String shown, boolean hasWindowsLineEnding) {
     /** Returns empty if the word has no equals sign and no white space, or has them only in the name of an existing file or folder. */
     public static Optional<ShellText> of(String word, SearchPath path) {
         int first = -1;
@@ -31,7 +29,8 @@ public record ShellText(String shown) {
         }
         return first < 0 || mayBePath(word, last, path)
                 ? Optional.empty()
-                : Optional.of(new ShellText(word.substring(0, first)));
+                : Optional.of(new ShellText(
+                        word.substring(0, first), word.substring(first).equals("\r")));
     }
 
     private static boolean mayBePath(String word, int lastSeparator, SearchPath path) {
@@ -46,8 +45,20 @@ public record ShellText(String shown) {
         }
     }
 
+    /** Returns the part of the word that a message may show, in quotes. */
+    public String quoted() {
+        return Printable.quote(hasWindowsLineEnding ? shown + "\r" : shown);
+    }
+
+    /** Returns what is wrong with the word, and what to do. */
+    public String remedy() {
+        return hasWindowsLineEnding
+                ? "the first word ends with a carriage return, so save the file with Unix line endings"
+                : "the first word contains '=' or white space, so write env NAME=VALUE COMMAND, or sh -c 'COMMAND'";
+    }
+
     /** Returns the error for an attempt to start this word. */
     public String startFailure() {
-        return "cannot start " + Printable.quote(shown) + ": no such command; " + REMEDY;
+        return "cannot start " + quoted() + ": no such command; " + remedy();
     }
 }

@@ -137,7 +137,7 @@ public final class JobCommandCheck {
     private static Finding lookUp(String name, SearchPath path) {
         Optional<ShellText> text = ShellText.of(name, path);
         if (text.isPresent()) {
-            return failed(Printable.quote(text.get().shown()) + " does not exist", ShellText.REMEDY);
+            return failed(text.get().quoted() + " does not exist", text.get().remedy());
         }
         List<Path> found = path.candidates(name);
         if (found.isEmpty()) {
