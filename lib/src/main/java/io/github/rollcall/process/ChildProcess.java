@@ -15,7 +15,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -30,6 +33,10 @@ public record ChildProcess(Process process, boolean ownGroup) {
     private static final int NOT_EXECUTABLE = 126;
 
     private static final Duration POLL = Duration.ofMillis(50);
+
+    /** The exit code of each process that is being watched. A record cannot have a field for it. */
+    private static final Map<Process, CompletableFuture<Integer>> EXITS =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Starts the command, in the tool's own process group. @throws RollcallException with 127 or 126 when that cannot be done */
     public static ChildProcess start(List<String> command) {
@@ -86,8 +93,13 @@ public record ChildProcess(Process process, boolean ownGroup) {
         }
     }
 
-    /** Completes with the exit code when the command has ended. */
+    /** Completes with the exit code when the command has ended. All calls for one command share one thread. */
     public CompletableFuture<Integer> ended() {
+        // Each caller gets a copy, so that its timeout or cancellation does not reach the other callers.
+        return EXITS.computeIfAbsent(process, any -> watchExit()).copy();
+    }
+
+    private CompletableFuture<Integer> watchExit() {
         CompletableFuture<Integer> code = new CompletableFuture<>();
         try {
             // Process.onExit needs a new thread at the exit, when the command's children may hold all threads.

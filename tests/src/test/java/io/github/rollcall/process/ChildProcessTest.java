@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,40 @@ class ChildProcessTest {
         assertThatThrownBy(() -> ChildProcess.start(List.of("PGPASSWORD=example", "server")))
                 .hasMessageContaining("PGPASSWORD")
                 .hasMessageNotContaining("example");
+    }
+
+    @Test
+    void aCarriageReturnAfterTheProgramIsNamed() {
+        assertThatThrownBy(() -> ChildProcess.start(List.of("true\r")))
+                .hasMessageContainingAll("'true\\r'", "carriage return")
+                .hasMessageNotContaining("white space");
+        assertThatThrownBy(() -> ChildProcess.start(List.of("PGPASSWORD=example\r")))
+                .hasMessageNotContaining("example");
+    }
+
+    @Test
+    void pollingForTheExitStartsOneThread() throws InterruptedException {
+        ThreadGroup group = new ThreadGroup("polling");
+        Thread poller = new Thread(group, () -> {
+            for (int poll = 0; poll < 20; poll++) {
+                command.ended().isDone();
+            }
+        });
+        poller.start();
+        poller.join();
+
+        assertThat(group.activeCount()).isEqualTo(1);
+    }
+
+    @Test
+    void aCallerThatStopsWaitingDoesNotAffectOtherCallers() {
+        CompletableFuture<Integer> earlier = command.ended();
+        command.ended().cancel(true);
+
+        command.kill();
+
+        assertThat(earlier.join()).isEqualTo(137);
+        assertThat(command.ended().join()).isEqualTo(137);
     }
 
     @Test
