@@ -16,6 +16,7 @@ import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the tools whose command uses up the limit on threads. The limit applies to a user ID that nothing else has. */
 class ThreadLimitTest extends ElbPresenceScene {
@@ -151,14 +154,17 @@ class ThreadLimitTest extends ElbPresenceScene {
         }
     }
 
-    @Test
-    void aJobThatLeavesTheLimitUsedUpKeepsItsExitCodeAndItsPing() throws IOException {
+    /** The JDK starts the thread for an open connection at different steps, depending on whether the response has a body. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "OK"})
+    void aJobThatLeavesTheLimitUsedUpKeepsItsExitCodeAndItsPing(String body) throws IOException {
         assertThat(elbPresence("--elb", web, "--register-only").run().exit()).isZero();
         List<String> pings = new CopyOnWriteArrayList<>();
         HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext("/", request -> {
             pings.add(request.getRequestURI().getPath());
-            request.sendResponseHeaders(200, -1);
+            request.sendResponseHeaders(200, body.isEmpty() ? -1 : body.length());
+            request.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
             request.close();
         });
         service.start();
@@ -170,19 +176,28 @@ class ThreadLimitTest extends ElbPresenceScene {
                             .args("sh", "-c", "trap 'exit 5' USR1; \"$@\" & wait"))
                     .says("started");
             eventually(run, () -> pings.contains("/job/start"));
+            // As in a long job, the JDK's thread for open connections has exited.
+            eventually(run, () -> !threadNames(run).contains("Keep-Alive-Time"));
             useUpTheLimit(run);
 
             long shell = run.handle().children().findFirst().orElseThrow().pid();
             ToolRunner.command("sh", "-c", "kill -USR1 " + shell).run();
 
             assertThat(run.exit()).as("%s", run).isEqualTo(5);
-            assertThat(pings).as("%s", run).contains("/job/5");
+            assertThat(pings).as("%s", run).containsExactly("/job/start", "/job/5");
+            assertThat(run.err()).doesNotContain("could not report");
         } finally {
             service.stop(0);
             Files.createFile(folder.resolve("exit"));
             await().atMost(ToolRun.PATIENCE)
                     .until(() -> ProcessHandle.allProcesses().noneMatch(process -> isOfTheUser(process.pid())));
         }
+    }
+
+    private static String threadNames(ToolRunner.Run run) {
+        return ToolRunner.command("sh", "-c", "cat /proc/" + run.handle().pid() + "/task/*/comm")
+                .run()
+                .out();
     }
 
     private boolean isOfTheUser(long pid) {

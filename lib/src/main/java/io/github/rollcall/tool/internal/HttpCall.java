@@ -129,7 +129,7 @@ public final class HttpCall {
         HttpURLConnection http = open();
         int status;
         try {
-            status = exchange(http);
+            status = exchangeDespiteThreadLimit(http);
         } catch (IOException | RuntimeException e) {
             http.disconnect();
             throw e;
@@ -148,12 +148,24 @@ public final class HttpCall {
             reader.start();
             Timeline.system().await(bodyTimeout, content);
         } catch (OutOfMemoryError e) {
-            http.disconnect();
+            // The connection stays open, because disconnect() would start the JDK's thread for idle connections.
             if (!ThreadLimit.isCauseOf(e)) {
                 throw e;
             }
         }
         return new HttpReply(status, responseHeaders, content.getNow(new byte[0]));
+    }
+
+    /** After a response without a body, the JDK starts its thread for idle connections. The status is known even if that fails. */
+    private int exchangeDespiteThreadLimit(HttpURLConnection http) throws IOException {
+        try {
+            return exchange(http);
+        } catch (OutOfMemoryError e) {
+            if (!ThreadLimit.isCauseOf(e)) {
+                throw e;
+            }
+            return http.getResponseCode();
+        }
     }
 
     private HttpURLConnection open() throws IOException {
