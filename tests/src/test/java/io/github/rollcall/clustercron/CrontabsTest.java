@@ -53,7 +53,7 @@ class CrontabsTest {
     private static final String STUB =
             """
             #!/bin/sh
-            printf '%s\\n' "${CLUSTERCRON_STORE-}" "$@" >FOLDER/$$.tmp && mv FOLDER/$$.tmp FOLDER/calls/$$
+            printf '%s\\n' "${CLUSTERCRON_STORE-}" "${CLUSTERCRON_PING_URL-}" "$@" >FOLDER/$$.tmp && mv FOLDER/$$.tmp FOLDER/calls/$$
             """;
 
     private static final String[] PRIVATE = {"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child"};
@@ -141,12 +141,15 @@ class CrontabsTest {
                                 .replaceFirst("^api$", api)
                                 .replaceFirst("^(/usr/local/bin/.*|logger|docker|sh|bash)$", "true"))
                         .toList();
-                InProcess tool =
-                        words.get(1).equals("jobs") ? InProcess.script("ClusterCron") : Workers.on(id, moto.url());
+                InProcess tool = words.get(2).equals("jobs")
+                        ? InProcess.script("ClusterCron")
+                                .env("AWS_ENDPOINT_URL", moto.url().toString())
+                        : Workers.on(id, moto.url());
                 InProcess.Run run = tool.env("CLUSTERCRON_STORE", words.get(0))
+                        .env("CLUSTERCRON_PING_URL", words.get(1))
                         .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                         .env("XDG_CACHE_HOME", folder.toString())
-                        .args(words.subList(1, words.size()).toArray(String[]::new))
+                        .args(words.subList(2, words.size()).toArray(String[]::new))
                         .run();
 
                 assertThat(run.exit()).as("%s: %s", words, run).isZero();

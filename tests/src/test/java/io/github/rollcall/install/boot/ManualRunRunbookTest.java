@@ -50,6 +50,7 @@ class ManualRunRunbookTest extends RunbookScene {
         onlyAJobWithoutAUserLacksAHome();
         aPauseWithTheUnitsSettingsStopsTheJob();
         theUnitKillsBackgroundProcesses();
+        theManualsDropInKeepsBackgroundProcesses();
     }
 
     @Test
@@ -133,6 +134,16 @@ class ManualRunRunbookTest extends RunbookScene {
         guest.eventually(
                 "the background process is killed",
                 () -> guest.run("test -e " + process).exit() != 0);
+    }
+
+    private void theManualsDropInKeepsBackgroundProcesses() throws IOException {
+        new Runbook("clustercron.md", "With a systemd timer").says("add `KillMode=process` to the drop-in");
+        String unit = "/etc/systemd/system/clustercron@detaching.service";
+        guest.sh("mkdir " + unit + ".d; printf '[Service]\\nKillMode=process\\n' > " + unit + ".d/tasks.conf"
+                + "; cp /etc/default/clustercron-report /etc/default/clustercron-detaching; systemctl daemon-reload"
+                + "; systemctl start clustercron@detaching; systemctl stop clustercron@detaching");
+
+        assertThat(guest.sh("cat /proc/$(cat /run/background)/comm")).isEqualTo("sleep\n");
     }
 
     /** Makes the timer due once, and waits until its service has exited. */
