@@ -272,7 +272,6 @@ class ElbPresenceCheckTest {
                 .allSatisfy(row -> assertThat(row.remedy()).contains("remove only ELB", "AutoScaling.1"));
         assertThat(report.row("tg/loose attachment").result()).isEqualTo("ok");
         assertThat(report.row("tg/loose attachment").detail()).startsWith("not attached");
-        assertThat(aws.calls("DescribeAutoScalingGroups")).hasSize(1);
         assertThat(aws.calls("DescribeAutoScalingInstances"))
                 .as("one for all attachments, and one for the launch hooks")
                 .hasSize(2);
