@@ -155,7 +155,7 @@ public final class EtcdConnection implements AutoCloseable {
             Optional<String> token = calls.login.token();
             try {
                 T answer = EtcdCalls.await(question.apply(client), timeout);
-                if (answer instanceof Response response && response.getHeader().getClusterId() == 0) {
+                if (lacksClusterId(answer)) {
                     throw new RollcallException(
                             ExitCode.UNAVAILABLE,
                             "the server at " + calls.endpoints.names() + " does not provide etcd's v3 API");
@@ -173,6 +173,12 @@ public final class EtcdConnection implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private static boolean lacksClusterId(Object answer) {
+        return answer instanceof Response response
+                ? response.getHeader().getClusterId() == 0
+                : answer instanceof KeyPage<?> page && page.header().getClusterId() == 0;
     }
 
     /** The same for what jetcd's client has no method for. */

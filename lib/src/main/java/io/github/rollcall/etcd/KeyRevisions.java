@@ -58,8 +58,20 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
 
     @Override
     public @Nullable Long put(String key, Long revision) {
-        Long previous =
-                folders.computeIfAbsent(folderOf(key), path -> new Folder()).put(nameOf(key), revision);
+        return put(folderOf(key), nameOf(key), revision);
+    }
+
+    /**
+     * Adds a key in the two parts that a {@link Visitor} receives. The map keeps these strings, so several maps can share them.
+     *
+     * @return the previous revision, or null if the key is new
+     * @throws IllegalArgumentException if the key is not divided after its last slash
+     */
+    public @Nullable Long put(String folder, String name, long revision) {
+        if (name.contains("/") || !(folder.isEmpty() || folder.endsWith("/"))) {
+            throw new IllegalArgumentException("the key " + folder + name + " is not divided after its last slash");
+        }
+        Long previous = folders.computeIfAbsent(folder, path -> new Folder()).put(name, revision);
         if (previous == null) {
             size++;
         }
@@ -84,6 +96,13 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
             folders.remove(path);
         }
         return previous;
+    }
+
+    /** Returns this map's own string for the name of a key, or the argument if the map does not have the key. */
+    String sharedName(String folder, String name) {
+        Folder found = folders.get(folder);
+        int index = found == null ? -1 : found.indexOf(name);
+        return found == null || index < 0 ? name : found.names[index];
     }
 
     /** Visits all keys without copying them. */
@@ -132,15 +151,19 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
         private long[] revisions = new long[1];
         private int count;
 
+        int indexOf(String name) {
+            return Arrays.binarySearch(names, 0, count, name);
+        }
+
         @Nullable
         Long get(String name) {
-            int index = Arrays.binarySearch(names, 0, count, name);
+            int index = indexOf(name);
             return index < 0 ? null : Long.valueOf(revisions[index]);
         }
 
         @Nullable
         Long put(String name, long revision) {
-            int index = Arrays.binarySearch(names, 0, count, name);
+            int index = indexOf(name);
             if (index >= 0) {
                 long previous = revisions[index];
                 revisions[index] = revision;
@@ -161,7 +184,7 @@ public final class KeyRevisions extends AbstractMap<String, Long> {
 
         @Nullable
         Long remove(String name) {
-            int index = Arrays.binarySearch(names, 0, count, name);
+            int index = indexOf(name);
             if (index < 0) {
                 return null;
             }

@@ -3,21 +3,22 @@ package io.github.rollcall.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.Response;
 import io.etcd.jetcd.Watch;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.common.exception.CompactedException;
-import io.etcd.jetcd.kv.GetResponse;
-import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.OutageLog;
 import io.github.rollcall.tool.RetryPolicies;
 import io.github.rollcall.tool.RollcallException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,9 @@ public final class PrefixWatcher {
     private static final int PAGE = 5_000;
     /** etcd scans all remaining keys for every page, so a large range gets larger pages instead of more pages. */
     private static final int PAGES = 20;
+
+    /** Maps each byte to one character, so that different keys stay different whatever bytes they contain. */
+    private static final Charset KEY_CHARSET = StandardCharsets.ISO_8859_1;
 
     private static final Duration LONGEST_RECHECK = Duration.ofMinutes(1);
 
@@ -189,14 +193,14 @@ public final class PrefixWatcher {
         waitingForRead.drainTo(waitingForResult);
         KeyRevisions current = new KeyRevisions();
         long revision = readInto(current);
-        Map<String, Long> changes = known.isEmpty() ? current : changesTo(current);
+        KeyRevisions changes = known.isEmpty() ? current : changesTo(current);
         // The listener already knows every key that was written up to that revision.
         if (reported > 0 && changes.values().stream().anyMatch(r -> r != DELETED && r <= reported)) {
             reset("etcd was restored from a backup: key revisions decreased");
         }
         if (!changes.isEmpty() || reported == 0) {
             // If the listener fails, the changes remain unknown and are reported again.
-            changed.accept(Collections.unmodifiableMap(changes));
+            changed.accept(new ReportedKeys(changes));
         }
         known = current;
         checksum = 0;
@@ -206,37 +210,41 @@ public final class PrefixWatcher {
 
     /** Reads all pages at one revision, and returns that revision. */
     private long readInto(KeyRevisions keys) {
-        ByteSequence from = prefix;
-        long revision = 0;
-        long limit = PAGE;
+        RangeRequest.Builder request = KeyPage.request(bytes(prefix), bytes(end), PAGE);
         while (true) {
-            ByteSequence first = from;
-            GetOption page = GetOption.builder()
-                    .withRange(end)
-                    .withKeysOnly(true)
-                    .withLimit(limit)
-                    .withRevision(revision)
-                    .build();
-            GetResponse response = etcd.ask(c -> c.getKVClient().get(first, page));
-            if (detectReset(response.getHeader()) && revision > 0) {
+            KeyPage<PageOfKeys> page = KeyPage.read(etcd, request.build(), PageOfKeys::new);
+            boolean isFirst = request.getRevision() == 0;
+            if (detectReset(page.header()) && !isFirst) {
                 throw new RollcallException(ExitCode.TEMPORARY, "etcd's cluster id changed while its keys were read");
             }
-            revision = revision > 0 ? revision : response.getHeader().getRevision();
-            limit = Math.max(limit, response.getCount() / PAGES);
-            List<KeyValue> found = response.getKvs();
-            found.forEach(kv -> keys.put(text(kv), kv.getModRevision()));
-            if (!response.isMore()) {
-                return revision;
+            if (isFirst) {
+                request.setRevision(page.header().getRevision()).setLimit(Math.max(PAGE, page.total() / PAGES));
             }
-            from = found.get(found.size() - 1).getKey().concat(ByteSequence.from(new byte[1]));
+            // The listener may store the names that it already knows, so they are not replaced with copies.
+            page.keys()
+                    .revisions
+                    .visitAll((folder, name, revision) -> keys.put(folder, known.sharedName(folder, name), revision));
+            if (!page.hasMore()) {
+                return request.getRevision();
+            }
+            request.setKey(page.nextKey());
         }
     }
 
-    private Map<String, Long> changesTo(KeyRevisions current) {
+    private static final class PageOfKeys implements KeyPage.Collector {
+        private final KeyRevisions revisions = new KeyRevisions();
+
+        @Override
+        public void add(byte[] key, int length, long revision) {
+            revisions.put(new String(key, 0, length, KEY_CHARSET), revision);
+        }
+    }
+
+    private KeyRevisions changesTo(KeyRevisions current) {
         KeyRevisions changes = new KeyRevisions();
-        current.forEach((key, revision) -> {
-            if (!revision.equals(known.get(key))) {
-                changes.put(key, revision);
+        current.visitAll((folder, name, revision) -> {
+            if (!Long.valueOf(revision).equals(known.get(folder.concat(name)))) {
+                changes.put(folder, name, revision);
             }
         });
         known.keySet().stream().filter(key -> !current.containsKey(key)).forEach(key -> changes.put(key, DELETED));
@@ -244,7 +252,7 @@ public final class PrefixWatcher {
     }
 
     /** Records who responded, and returns true if the cluster was replaced or restored. */
-    private boolean detectReset(Response.Header header) {
+    private boolean detectReset(ResponseHeader header) {
         EtcdState before = state;
         lastContact = Instant.now();
         state = new EtcdState(Long.toUnsignedString(header.getClusterId()), header.getRevision(), lastContact);
@@ -266,9 +274,8 @@ public final class PrefixWatcher {
         waitingForResult.clear();
     }
 
-    /** Maps each byte to one character, so that different keys stay different whatever bytes they contain. */
-    private static String text(KeyValue kv) {
-        return kv.getKey().toString(StandardCharsets.ISO_8859_1);
+    private static ByteString bytes(ByteSequence key) {
+        return ByteString.copyFrom(key.getBytes());
     }
 
     /**
@@ -343,27 +350,29 @@ public final class PrefixWatcher {
             return false;
         }
         lastContact = Instant.now();
-        Map<String, Long> changes = new TreeMap<>();
+        KeyRevisions changes = new KeyRevisions();
         // The revision in the header is ahead of the events while a watch catches up.
         long last = reported;
         for (WatchEvent event : response.getEvents()) {
             KeyValue kv = event.getKeyValue();
             if (kv.getModRevision() > reported) {
-                changes.put(text(kv), event.getEventType() == EventType.DELETE ? DELETED : kv.getModRevision());
+                long revision = event.getEventType() == EventType.DELETE ? DELETED : kv.getModRevision();
+                changes.put(kv.getKey().toString(KEY_CHARSET), revision);
                 last = Math.max(last, kv.getModRevision());
             }
         }
         if (!changes.isEmpty()) {
-            changed.accept(Collections.unmodifiableMap(changes));
-            changes.forEach(this::remember);
+            changed.accept(new ReportedKeys(changes));
+            changes.visitAll(this::remember);
         }
         state = new EtcdState(state.cluster(), Math.max(state.revision(), last), state.at());
         reported = last;
         return true;
     }
 
-    private void remember(String key, long revision) {
-        Long previous = revision == DELETED ? known.remove(key) : known.put(key, revision);
+    private void remember(String folder, String name, long revision) {
+        String key = folder.concat(name);
+        Long previous = revision == DELETED ? known.remove(key) : known.put(folder, name, revision);
         checksum -= previous == null ? 0 : KeyChecksum.hash(key, previous);
         checksum += revision == DELETED ? 0 : KeyChecksum.hash(key, revision);
     }
@@ -379,8 +388,7 @@ public final class PrefixWatcher {
     private Check startCheck(BlockingQueue<Event> queue) {
         waitingForRead.drainTo(waitingForResult);
         CompletableFuture<KeyChecksum> result = CompletableFuture.supplyAsync(
-                () -> KeyChecksum.read(
-                        etcd, ByteString.copyFrom(prefix.getBytes()), ByteString.copyFrom(end.getBytes())),
+                () -> KeyChecksum.read(etcd, bytes(prefix), bytes(end)),
                 task -> new DaemonThreads("etcd-check").newThread(task).start());
         var unused = result.whenComplete((sum, failure) -> queue.add(new Event.Checked(result)));
         return new Check(state, new TreeMap<>(Map.of(reported, checksum)));

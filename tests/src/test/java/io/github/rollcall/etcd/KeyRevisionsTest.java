@@ -1,6 +1,7 @@
 package io.github.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,17 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyRevisionsTest {
+    @Test
+    void aKeyInTwoPartsMustBeDividedAfterItsLastSlash() {
+        KeyRevisions keys = new KeyRevisions();
+
+        keys.put("/a/", "b", 1);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> keys.put("/", "a/b", 2));
+        assertThatIllegalArgumentException().isThrownBy(() -> keys.put("/a/b", "c", 3));
+        assertThat(keys).isEqualTo(Map.of("/a/b", 1L));
+    }
+
     @Test
     void behavesLikeAHashMapUnderRandomOperations() {
         Random random = new Random(32);

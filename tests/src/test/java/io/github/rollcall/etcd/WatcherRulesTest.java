@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.harness.MemoryEtcd;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -76,6 +78,38 @@ class WatcherRulesTest extends SimulatedEtcd {
 
     private void catchUp() {
         watcher.catchUp(() -> reports.add(CAUGHT_UP));
+    }
+
+    @Test
+    void theListenerCannotChangeTheWatchersKeys() {
+        server.write("/p/a", "");
+        List<Map<String, Long>> received = new ArrayList<>();
+        new PrefixWatcher(etcd, "/p/", LIMIT, received::add, reason -> {}).readOnce();
+        Map<String, Long> keys = received.get(0);
+
+        assertThatThrownBy(() -> keys.put("/p/b", 3L)).isInstanceOf(UnsupportedOperationException.class);
+        assertThatThrownBy(() -> keys.remove("/p/a")).isInstanceOf(UnsupportedOperationException.class);
+        assertThatThrownBy(keys::clear).isInstanceOf(UnsupportedOperationException.class);
+        assertThat(keys).isEqualTo(Map.of("/p/a", 2L));
+    }
+
+    @Test
+    void aLaterReadKeepsTheNamesThatTheListenerHas() {
+        List<String> names = new ArrayList<>();
+        PrefixWatcher reader = new PrefixWatcher(
+                etcd,
+                "/p/",
+                LIMIT,
+                changes -> ReportedKeys.visitAll(changes, (folder, name, revision) -> names.add(name)),
+                reason -> {});
+
+        for (int read = 0; read < 2; read++) {
+            server.write("/p/name", "");
+            reader.readOnce();
+        }
+
+        assertThat(names).containsExactly("name", "name");
+        assertThat(names.get(1)).isSameAs(names.get(0));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.github.rollcall.lbmanager.internal.keys;
 
 import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
+import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.lbmanager.DesiredMembers;
 import io.github.rollcall.lbmanager.MembershipKey;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
@@ -47,11 +48,12 @@ public final class KeyIndex {
     public synchronized Set<LoadBalancerId> apply(Map<String, Long> revisions) {
         Set<LoadBalancerId> touched = new LinkedHashSet<>();
         KeyValidator validator = new KeyValidator();
-        revisions.forEach((etcdKey, revision) -> {
+        ReportedKeys.visitAll(revisions, (folder, name, revision) -> {
+            String etcdKey = folder.concat(name);
             String text = etcdKey.substring(prefix.length());
             try {
                 LoadBalancerId id = validator.balancerOf(text);
-                update(id, text, revision);
+                update(id, text, name, revision);
                 touched.add(id);
             } catch (IllegalArgumentException e) {
                 if (revision == PrefixWatcher.DELETED) {
@@ -65,9 +67,9 @@ public final class KeyIndex {
         return touched;
     }
 
-    private void update(LoadBalancerId id, String text, long revision) {
+    private void update(LoadBalancerId id, String text, String name, long revision) {
         BalancerKeys keys = balancers.computeIfAbsent(id, absent -> new BalancerKeys());
-        keys.update(text, revision);
+        keys.update(text.substring(0, text.length() - name.length()), name, revision);
         if (id.kind() == LoadBalancerId.Kind.ROUTE53 && !text.startsWith(id + "/")) {
             int classStart = text.lastIndexOf('/', text.lastIndexOf('/') - 1) + 1;
             otherPrefixes.computeIfAbsent(id, absent -> new HashSet<>()).add(text.substring(0, classStart));
@@ -93,9 +95,9 @@ public final class KeyIndex {
     public static DesiredMembers membersIn(Map<String, Long> revisions) {
         KeyValidator validator = new KeyValidator();
         BalancerKeys keys = new BalancerKeys();
-        revisions.forEach((text, revision) -> {
-            if (validator.isValid(text)) {
-                keys.update(text, revision);
+        ReportedKeys.visitAll(revisions, (folder, name, revision) -> {
+            if (validator.isValid(folder.concat(name))) {
+                keys.update(folder, name, revision);
             }
         });
         return keys.members();
@@ -169,12 +171,12 @@ public final class KeyIndex {
         private final KeyRevisions revisions = new KeyRevisions();
         private @Nullable DesiredMembers members;
 
-        void update(String text, long revision) {
+        void update(String folder, String name, long revision) {
             members = null;
             if (revision == PrefixWatcher.DELETED) {
-                revisions.remove(text);
+                revisions.remove(folder.concat(name));
             } else {
-                revisions.put(text, revision);
+                revisions.put(folder, name, revision);
             }
         }
 
