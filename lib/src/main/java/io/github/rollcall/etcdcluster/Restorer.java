@@ -8,6 +8,7 @@ import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
 import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.start.ProgramOutput;
@@ -129,17 +130,17 @@ final class Restorer implements AutoCloseable {
         long begun = shutdown.nanoTime();
         try {
             RestoreStaging area = RestoreStaging.open(options.dataDir(), options.walDir());
-            DatabaseSummary data;
+            DownloadedBackup snapshot;
             try (BackupProgress progress = BackupProgress.onTerminalOr(Log.of(view.id()))) {
-                data = download(backup, area.snapshot(), progress);
+                snapshot = download(backup, area.snapshot(), progress);
                 progress.begin("restoring");
-                run(view, restore, area);
+                run(view, restore, snapshot, area);
                 area.seal();
             } catch (IOException | RuntimeException e) {
                 area.close();
                 throw e;
             }
-            staged = Optional.of(new Staged(view.foundingToken(), restore.initialCluster(), area, data));
+            staged = Optional.of(new Staged(view.foundingToken(), restore.initialCluster(), area, snapshot.data()));
         } catch (IOException e) {
             throw RollcallException.of(ExitCode.TEMPORARY, "cannot restore " + backup.key(), e);
         }
@@ -147,7 +148,7 @@ final class Restorer implements AutoCloseable {
         elapsed = elapsed.plusNanos(shutdown.nanoTime() - begun);
     }
 
-    private DatabaseSummary download(Backup backup, Path file, BackupProgress progress) throws IOException {
+    private DownloadedBackup download(Backup backup, Path file, BackupProgress progress) throws IOException {
         try {
             return CheckedDownloads.from(requireNonNull(store)).download(backup, file, progress);
         } catch (RollcallException failure) {
@@ -155,7 +156,8 @@ final class Restorer implements AutoCloseable {
         }
     }
 
-    private void run(ClusterView view, Decision.Restore restore, RestoreStaging area) throws IOException {
+    private void run(ClusterView view, Decision.Restore restore, DownloadedBackup snapshot, RestoreStaging area)
+            throws IOException {
         RestoreRun.Target target = new RestoreRun.Target(
                 area.dataDir(),
                 area.walDir(),
@@ -167,7 +169,7 @@ final class Restorer implements AutoCloseable {
         try {
             new RestoreRun(installed, command(), shutdown)
                     .restore(
-                            area.snapshot(),
+                            snapshot,
                             target,
                             new ProgramOutput(area.output()),
                             ProcessBuilder::start,

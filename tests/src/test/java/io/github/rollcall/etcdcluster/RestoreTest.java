@@ -86,6 +86,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag("servers")
     void aDamagedBackupIsRefusedAndAnOlderOneCanBeChosen() {
         lab = new RestoreLab(EtcdLab.cluster(1));
         String older = lab.writeAndBackUp("/data/a");

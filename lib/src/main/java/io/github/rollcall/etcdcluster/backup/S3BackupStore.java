@@ -11,6 +11,7 @@ import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
 import io.github.rollcall.etcdcluster.backup.internal.DamagedDatabaseException;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseCheck;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.backup.internal.ProbedStore;
 import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryStore;
@@ -185,7 +186,7 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     }
 
     @Override
-    public DatabaseSummary download(Backup backup, Path file, BackupProgress progress) {
+    public DownloadedBackup download(Backup backup, Path file, BackupProgress progress) {
         try {
             Files.deleteIfExists(file);
             try (FileChannel channel = FileChannel.open(
@@ -198,7 +199,8 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
                 } catch (RollcallException e) {
                     throw failure("download " + url(backup), e);
                 }
-                return verify(backup, content, progress.begin("checking", backup.size()));
+                DatabaseSummary data = verify(backup, content, progress.begin("checking", backup.size()));
+                return new DownloadedBackup(file, data, DownloadedBackup.Digest.VERIFIED);
             }
         } catch (IOException e) {
             discard(file);

@@ -11,6 +11,7 @@ import io.github.rollcall.aws.internal.s3.S3Location;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.etcdcluster.backup.internal.BackupProgress;
 import io.github.rollcall.etcdcluster.backup.internal.CheckedDownloads;
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.etcdcluster.backup.internal.TestDatabase;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Moto;
@@ -190,7 +191,9 @@ class S3BackupStoreTest {
         Path damaged = Files.write(folder.resolve("damaged"), new byte[8192]);
 
         try (BackupProgress progress = BackupProgress.onTerminal()) {
-            assertThat(downloads.download(backup, sound, progress).revision()).isEqualTo(7);
+            DownloadedBackup downloaded = downloads.download(backup, sound, progress);
+            assertThat(downloaded.data().revision()).isEqualTo(7);
+            assertThat(downloaded.digest()).isEqualTo(DownloadedBackup.Digest.UNVERIFIED);
             assertThatThrownBy(() -> downloads.download(backup, damaged, progress))
                     .hasMessageContaining("own.db is damaged");
         }

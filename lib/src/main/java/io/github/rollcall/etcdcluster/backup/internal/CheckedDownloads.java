@@ -12,11 +12,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface CheckedDownloads {
     /**
-     * Downloads a backup as {@link BackupStore#download} does, and returns what the check of its structure found.
+     * Downloads a backup as {@link BackupStore#download} does, and returns what the checks found.
      *
      * @throws RollcallException with exit code 65 if the backup is damaged
      */
-    DatabaseSummary download(Backup backup, Path file, BackupProgress progress) throws IOException;
+    DownloadedBackup download(Backup backup, Path file, BackupProgress progress) throws IOException;
 
     /** Returns the store itself if it checks the structure. A script's own store promises only the digest, so the check is added. */
     static CheckedDownloads from(BackupStore store) {
@@ -28,7 +28,7 @@ public interface CheckedDownloads {
             store.download(backup, file);
             progress.begin("checking");
             try {
-                return DatabaseCheck.check(file);
+                return new DownloadedBackup(file, DatabaseCheck.check(file), DownloadedBackup.Digest.UNVERIFIED);
             } catch (DamagedDatabaseException e) {
                 throw new RollcallException(
                         ExitCode.DATA, "the backup " + backup.key() + " is damaged: " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.internal.start;
 
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -41,7 +42,8 @@ public record RestoreRun(InstalledEtcd installed, RestoreCommand command, Shutdo
      * @param limit the time after which the command is killed, or empty if the caller's service manager limits it
      * @throws RollcallException with exit code 65 if the command reports damaged data, and with 75 if it fails otherwise or is stopped
      */
-    public void restore(Path snapshot, Target target, ProgramOutput output, Starter starter, Optional<Duration> limit)
+    public void restore(
+            DownloadedBackup snapshot, Target target, ProgramOutput output, Starter starter, Optional<Duration> limit)
             throws IOException {
         Process process =
                 starter.start(output.redirect(installed.require(command.program(), arguments(snapshot, target))));
@@ -60,17 +62,20 @@ public record RestoreRun(InstalledEtcd installed, RestoreCommand command, Shutdo
         }
     }
 
-    private static List<String> arguments(Path snapshot, Target target) {
+    private static List<String> arguments(DownloadedBackup snapshot, Target target) {
         List<String> arguments = new ArrayList<>(List.of(
                 "snapshot",
                 "restore",
-                snapshot.toString(),
+                snapshot.file().toString(),
                 "--data-dir=" + target.dataDir,
                 "--name=" + target.name,
                 "--initial-advertise-peer-urls=" + target.peerUrl,
                 "--initial-cluster=" + target.initialCluster,
                 "--initial-cluster-token=" + target.token));
         target.walDir.ifPresent(wal -> arguments.add("--wal-dir=" + wal));
+        if (snapshot.digest() == DownloadedBackup.Digest.VERIFIED) {
+            arguments.add("--skip-hash-check");
+        }
         if (target.bump > 0) {
             arguments.add("--bump-revision=" + target.bump);
             arguments.add("--mark-compacted");

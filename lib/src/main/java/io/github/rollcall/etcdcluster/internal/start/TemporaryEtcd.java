@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.etcd.internal.ErrorTexts;
 import io.github.rollcall.etcdcluster.backup.internal.DatabaseSummary;
+import io.github.rollcall.etcdcluster.backup.internal.DownloadedBackup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -50,10 +51,10 @@ public record TemporaryEtcd(InstalledEtcd installed, RestoreCommand command, Wor
     /**
      * Restores the snapshot and starts etcd, which runs until the workspace is closed.
      *
-     * @param expected what the check of the snapshot found
      * @throws RollcallException with exit code 65 if the data is the reason for a failure
      */
-    public Contents serve(Path snapshot, DatabaseSummary expected) throws IOException {
+    public Contents serve(DownloadedBackup snapshot) throws IOException {
+        DatabaseSummary expected = snapshot.data();
         Path data = workspace.file("data");
         // The peer URL only names the member. The port that etcd listens on is chosen by the kernel.
         String peerUrl = url(0).toString();
