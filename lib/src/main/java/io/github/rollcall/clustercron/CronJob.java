@@ -16,6 +16,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.DurationMath;
 import io.github.rollcall.tool.internal.ShellText;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -145,7 +146,7 @@ final class CronJob {
     Optional<Duration> historyRetention() {
         return options.slot == null || options.job != null || options.expectEvery instanceof Expectation.Every
                 ? Optional.empty()
-                : Optional.of(UNNAMED_HISTORY.plus(options.slot.longest().multipliedBy(2)));
+                : Optional.of(UNNAMED_HISTORY.plus(DurationMath.times(options.slot.longest(), 2)));
     }
 
     /** Returns the listener for the ping. */

@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron;
 
+import io.github.rollcall.tool.internal.DurationMath;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -23,7 +24,7 @@ public record CronSlot(String job, Duration length, Instant begin) {
 
     /** From when on a run that was delayed must not begin; {@link #retention} counts on it. */
     public Instant latestStart() {
-        return begin.plus(length.multipliedBy(2));
+        return begin.plus(DurationMath.times(length, 2));
     }
 
     /**
@@ -31,7 +32,7 @@ public record CronSlot(String job, Duration length, Instant begin) {
      * second before its begin, and the last try to, three lengths after that, at its {@link #latestStart}.
      */
     public Duration retention() {
-        return length.multipliedBy(4).plusSeconds(30);
+        return DurationMath.times(length, 4).plusSeconds(30);
     }
 
     /** Where it is remembered in etcd; the keys of a job sort by time. */

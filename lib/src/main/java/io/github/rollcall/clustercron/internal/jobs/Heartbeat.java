@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.internal.jobs;
 
+import io.github.rollcall.tool.internal.DurationMath;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,7 +19,7 @@ public record Heartbeat(Duration interval, Duration lostAfter) {
     public static final Duration LONGEST = Duration.ofMinutes(2);
 
     public Heartbeat {
-        if (lostAfter.compareTo(LONGEST) > 0 || interval.multipliedBy(2).compareTo(lostAfter) > 0) {
+        if (lostAfter.compareTo(LONGEST) > 0 || DurationMath.times(interval, 2).compareTo(lostAfter) > 0) {
             throw new IllegalArgumentException("a confirmation must last from two intervals to " + LONGEST);
         }
     }

@@ -14,6 +14,7 @@ import io.github.rollcall.clustercron.internal.stores.JobDocument.RunEntry;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -32,7 +33,8 @@ final class S3Recorder implements JobStore.Recorder {
     private static final int ATTEMPTS_ON_CONFLICT = 20;
 
     /** Each heartbeat costs a request, so they are as rare as the limit allows. */
-    private static final Heartbeat HEARTBEAT = new Heartbeat(Heartbeat.LONGEST.dividedBy(2), Heartbeat.LONGEST);
+    private static final Heartbeat HEARTBEAT =
+            new Heartbeat(Duration.ofSeconds(Heartbeat.LONGEST.toSeconds() / 2), Heartbeat.LONGEST);
 
     private final StoreObjects objects;
     private final InstantSource clock;

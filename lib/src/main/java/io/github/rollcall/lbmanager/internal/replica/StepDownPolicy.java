@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager.internal.replica;
 
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.DurationMath;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -20,7 +21,7 @@ public final class StepDownPolicy {
     private Instant activeSince = Instant.EPOCH;
 
     public StepDownPolicy(Duration resync) {
-        initialPatience = resync.multipliedBy(RESYNCS_WITHOUT_READ);
+        initialPatience = DurationMath.times(resync, RESYNCS_WITHOUT_READ);
         patience = initialPatience;
     }
 
