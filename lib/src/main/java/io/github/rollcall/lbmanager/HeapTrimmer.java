@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class HeapTrimmer {
-    /** This is more than the young generation, so short-lived garbage alone causes no collection. */
-    static final long SLACK = 64L << 20;
+    /** The young generation never holds this much, so short-lived garbage alone causes no collection. */
+    static final long SLACK = 24L << 20;
 
     private final LongSupplier used;
     private final Runnable collect;
@@ -28,7 +28,7 @@ final class HeapTrimmer {
     }
 
     void trimIfGrown() {
-        if (used.getAsLong() > live + live / 2 + SLACK) {
+        if (used.getAsLong() > live + live / 4 + SLACK) {
             collect.run();
             live = used.getAsLong();
         }

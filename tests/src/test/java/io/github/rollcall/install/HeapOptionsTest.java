@@ -99,6 +99,8 @@ class HeapOptionsTest {
         "ClusterCron, -XX:MaxRAM=1g -XX:MaxRAMPercentage=50, MaxHeapSize, 512",
         "ClusterCron, -XX:MaxRAM=1g -Xmn100m, NewSize, 100",
         "LbManager, -Xmx20m, MaxHeapSize, 20",
+        "LbManager, -XX:MaxRAM=100m, MaxHeapSize, 50",
+        "LbManager, -XX:MaxRAM=1g -XX:InitialRAMPercentage=25, InitialHeapSize, 256",
         "LbManager, -XX:MinHeapFreeRatio=40, NewSize, 24"
     })
     void theUsersSizeWins(String script, String options, String flag, long mebibytes) throws IOException {
@@ -163,6 +165,18 @@ class HeapOptionsTest {
             })
     void anyOtherSizeReplacesTheYoungGeneration(String options) {
         assertThat(fitted(options)).isEmpty();
+    }
+
+    /** Plain JBang appends the user's options to those of the script, so an -Xms in the script would stop Java. */
+    @Test
+    void lbmanagerAcceptsASmallMaximumWithoutTheLauncher() throws IOException {
+        Run run = ToolRunner.command(JDK + "/bin/java")
+                .args(optionsOf(Files.readString(ToolRunner.root().resolve("scripts/LbManager.java")))
+                        .toArray(String[]::new))
+                .args("-Xmx28m", "-version")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
     }
 
     @Test

@@ -8,16 +8,17 @@ import org.junit.jupiter.api.Test;
 class HeapTrimmerTest {
     @Test
     void collectsOnlyAfterSubstantialGrowth() {
-        long live = 2 * HeapTrimmer.SLACK;
+        long live = 4 * HeapTrimmer.SLACK;
+        long limit = live + live / 4 + HeapTrimmer.SLACK;
         AtomicLong used = new AtomicLong(live + 1);
         HeapTrimmer trimmer = new HeapTrimmer(used::get, () -> used.set(live));
 
         trimmer.trimIfGrown();
         assertThat(used).hasValue(live);
 
-        used.set(2 * live);
+        used.set(limit);
         trimmer.trimIfGrown();
-        assertThat(used).hasValue(2 * live);
+        assertThat(used).hasValue(limit);
 
         used.incrementAndGet();
         trimmer.trimIfGrown();
