@@ -106,7 +106,7 @@ record ClassArchive(String tool, Path folder, Launcher.Location location) {
         } catch (IOException e) {
             Log.of(tool)
                     .warn(
-                            "cannot create the second class archive; the command will start slowly when it uses etcd or S3",
+                            "cannot create the second class archive; the command will start slowly for slots in etcd and for backups",
                             "cause",
                             RollcallException.reason(e));
             Folders.delete(folder.resolve("layer"));

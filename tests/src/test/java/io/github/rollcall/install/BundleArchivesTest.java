@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Bundles;
+import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -41,19 +42,25 @@ class BundleArchivesTest {
     }
 
     @Test
-    void theClassesOfS3ComeFromTheLayer() throws IOException {
-        Path loaded = folder.resolve("loaded");
+    void theClassesOfS3ComeFromTheFirstArchiveAndThoseOfEtcdFromTheLayer() throws IOException {
+        assertThat(sourceOf("DefaultS3Client", listJobsInS3)).isEqualTo("shared objects file");
+        try (EtcdServer etcd = EtcdServer.start()) {
+            ToolRunner listJobsInEtcd = Bundles.command("clustercron", root).args("--endpoints=" + etcd.url(), "jobs");
 
-        Run run = listJobsInS3
-                .env("ROLLCALL_JAVA_OPTIONS", "-Xlog:class+load:file=" + loaded)
+            assertThat(sourceOf("KVImpl", listJobsInEtcd)).isEqualTo("shared objects file (top)");
+        }
+    }
+
+    private String sourceOf(String className, ToolRunner command) throws IOException {
+        Path loaded = folder.resolve(className);
+        Run run = command.env("ROLLCALL_JAVA_OPTIONS", "-Xlog:class+load:file=" + loaded)
                 .run();
-
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(Files.readAllLines(loaded))
-                .filteredOn(line -> line.contains(".DefaultS3Client source: "))
-                .singleElement()
-                .asString()
-                .endsWith("shared objects file (top)");
+        return Files.readAllLines(loaded).stream()
+                .filter(line -> line.contains("." + className + " source: "))
+                .map(line -> line.replaceFirst(".* source: ", ""))
+                .findFirst()
+                .orElseThrow();
     }
 
     @ParameterizedTest

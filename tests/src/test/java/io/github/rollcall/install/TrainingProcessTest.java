@@ -31,7 +31,7 @@ public class TrainingProcessTest {
             value = {
                 "etcd-aws-cluster | jetcd.cluster.MemberAddResponse;httpserver.ServerImpl;s3.model.ListObjectsV2Response;s3.model.PutObjectResponse;CompleteMultipartUploadResponse | CLUSTER_STATE=new;stored key=",
                 "etcd-presence    | jetcd.kv.TxnResponse            | : ready",
-                "lbmanager        | jetcd.kv.GetResponse;RegisterInstancesWithLoadBalancerResponse;RegisterTargetsResponse | : ready",
+                "lbmanager        | ReportedKeys;elasticloadbalancing.model.ListenerDescription;RegisterInstancesWithLoadBalancerResponse;RegisterTargetsResponse | : ready",
                 "elb-presence     | DeregisterTargetsResponse       | ''",
                 "clustercron      | jetcd.kv.TxnResponse;JobReport;Sweep;AwsBasicCredentials | claimed the slot;exit 0",
             })

@@ -64,11 +64,12 @@ public record TrainingPlan(List<String> usual, List<String> seldom) {
                         List.of(
                                 WITH_VARIABLES + "elb web",
                                 "-v -o" + aws + " alb api /bin/true",
+                                WITH_VARIABLES + "--store s3://bucket/cron --slot 1h --job one asg self /bin/true",
+                                "-v --store s3://bucket --slot 1h --job two" + aws + " asg self /bin/true",
                                 "-v -o" + aws + " elb web /bin/true"),
                         List.of(
                                 "-v --slot 1h --job one --no-overlap --keep-output --ping " + AWS + "/ping" + etcd + aws
                                         + " elb web /bin/true",
-                                "-v --store s3://bucket --slot 1h --job two" + aws + " asg self /bin/true",
                                 "jobs" + secureEtcd));
             case "lbmanager" ->
                 usually(
