@@ -36,7 +36,11 @@ jobs:
       - name: Build the bundles and packages
         env:
           MAINTAINER: ${{ vars.PACKAGE_MAINTAINER }}
-        run: .github/release bundles
+          # A bundle starts faster in the folder in which it was built, and install.sh unpacks it in /opt.
+          ROLLCALL_BUNDLE_PARENT: /opt
+        run: |
+          sudo chown "$USER" /opt
+          .github/release bundles
       - name: Run each tool's main job from its bundle
         # This step has not run on GitHub yet. Remove the next line once it has passed on both architectures.
         continue-on-error: true

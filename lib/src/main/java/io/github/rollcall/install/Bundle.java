@@ -27,6 +27,9 @@ public final class Bundle {
     /** As Debian and Docker name it. */
     static final String ARCHITECTURE = System.getProperty("os.arch").replace("aarch64", "arm64");
 
+    /** Names the folder in which the bundles will be unpacked. The release workflow sets it to the installer's folder. */
+    static final String PARENT_VARIABLE = "ROLLCALL_BUNDLE_PARENT";
+
     private static final String JLINK = JavaCommand.OWN_HOME + "/bin/jlink";
     private static final Log LOG = Log.of("bundle");
 
@@ -96,13 +99,13 @@ public final class Bundle {
         LOG.info("building", "tool", tool);
         JavaCommand built = source.build(tool);
         String name = tool + "-" + Tool.version();
-        Path root = Folders.make(staging.resolve(name));
-        linkRuntime(Folders.make(root.resolve("lib")).resolve("runtime"));
-        new ToolFolder(root, tool)
-                .fill(
-                        built,
-                        "A Rollcall command. Its folder can be moved, and includes a Java runtime.",
-                        Launcher.Location.MOVABLE);
+        Path root = staging.resolve(name);
+        String parent = System.getenv().getOrDefault(PARENT_VARIABLE, "");
+        if (parent.isEmpty()) {
+            fill(Folders.make(root), tool, built);
+        } else {
+            fillAt(Path.of(parent, name).toAbsolutePath().normalize(), root, tool, built);
+        }
         SystemdUnits.write(tool, root.resolve("lib/systemd/system"), SystemdUnits.BIN);
         NeedrestartExclusion.write(tool, root.resolve("lib/systemd/system"));
         LegalFiles.write(root, tool, built.jars());
@@ -121,6 +124,34 @@ public final class Bundle {
                 List.of("tar", "--owner=0", "--group=0", "-C", staging.toString(), "-czf", packed.toString(), name));
         // The last one: by its age publish knows whether all are made.
         place(packed, folder);
+    }
+
+    /** A class archive records the paths of its jars, and the tool starts faster if those paths exist. */
+    private static void fillAt(Path home, Path root, String tool, JavaCommand built)
+            throws IOException, InterruptedException {
+        try {
+            // This fails if the folder exists, so an installed bundle is never changed or deleted.
+            Files.createDirectory(home);
+        } catch (IOException e) {
+            throw RollcallException.of(
+                    ExitCode.CONFIG, "cannot create " + home + "; to build elsewhere, unset " + PARENT_VARIABLE, e);
+        }
+        try {
+            fill(home, tool, built);
+            // mv keeps the times of the jars, which the archive also records, even on another file system.
+            Program.run(List.of("mv", home.toString(), root.toString()));
+        } finally {
+            Folders.delete(home);
+        }
+    }
+
+    private static void fill(Path root, String tool, JavaCommand built) throws IOException, InterruptedException {
+        linkRuntime(Folders.make(root.resolve("lib")).resolve("runtime"));
+        new ToolFolder(root, tool)
+                .fill(
+                        built,
+                        "A Rollcall command. Its folder can be moved, and includes a Java runtime.",
+                        Launcher.Location.MOVABLE);
     }
 
     /** Makes a Java runtime of what the tools need, from the JDK that runs this. @param folder that is not there yet */

@@ -21,20 +21,29 @@ public final class Bundles {
 
     /** Builds a tool's bundle in a folder with the newest JDK, which takes about a minute. The options are those of install. */
     public static void build(String tool, Path folder, String... options) {
+        requireSuccess(install(tool, folder).args(options));
+    }
+
+    /**
+     * Builds a tool's bundle as the release workflow does.
+     *
+     * @param parent stands for {@code /opt}: the bundle starts fastest if it is unpacked there
+     */
+    public static void buildAsRelease(String tool, Path folder, Path parent) {
+        createFolder(parent);
+        requireSuccess(install(tool, folder).env("ROLLCALL_BUNDLE_PARENT", parent.toString()));
+    }
+
+    private static ToolRunner install(String tool, Path folder) {
         // Bundles are for all users, whatever the umask of their builder is.
-        requireSuccess(ToolRunner.withoutJbang("Install", ToolRunner.NEWEST_JDK)
+        return ToolRunner.withoutJbang("Install", ToolRunner.NEWEST_JDK)
                 .under("sh", "-c", "umask 077; exec \"$@\"", "sh")
-                .args("--from", ToolRunner.built().toString(), "--bundle", folder.toString(), tool)
-                .args(options));
+                .args("--from", ToolRunner.built().toString(), "--bundle", folder.toString(), tool);
     }
 
     /** Unpacks a tool's bundle from one folder into another, and returns the bundle's top folder. */
     public static Path unpack(String tool, Path from, Path to) {
-        try {
-            Files.createDirectories(to);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        createFolder(to);
         String bundle = from.resolve(fileName(tool, ".tar.gz")).toAbsolutePath().toString();
         requireSuccess(ToolRunner.command("tar", "-xzf", bundle, "-C", to.toString()));
         return root(tool, to);
@@ -48,6 +57,14 @@ public final class Bundles {
     /** Returns the command of an unpacked bundle. */
     public static ToolRunner command(String tool, Path root) {
         return ToolRunner.command(root.resolve("bin").resolve(tool).toString()).env("JAVA_HOME", null);
+    }
+
+    private static void createFolder(Path folder) {
+        try {
+            Files.createDirectories(folder);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void requireSuccess(ToolRunner command) {

@@ -152,7 +152,9 @@ public final class ToolRunner implements ToolCommand {
             Path bundles = Commands.FOLDER.resolve("bundles");
             Path unpacked = Commands.FOLDER.resolve("unpacked");
             if (!Files.exists(bundles.resolve(Bundles.fileName(alias, ".tar.gz")))) {
-                Bundles.build(alias, bundles);
+                // A bundle that is already unpacked there would be in the way of the build.
+                Servers.delete(Bundles.root(alias, unpacked));
+                Bundles.buildAsRelease(alias, bundles, unpacked);
             }
             if (!Files.exists(Bundles.root(alias, unpacked))) {
                 Bundles.unpack(alias, bundles, unpacked);

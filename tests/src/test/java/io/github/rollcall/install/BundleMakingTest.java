@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Bundles;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.harness.ToolRunner;
@@ -42,6 +43,22 @@ class BundleMakingTest {
                 .contains("cannot create a bundle without dpkg-deb (install")
                 .hasLineCount(1);
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void anInstalledBundleInTheFolderOfTheBuildIsKept() throws IOException {
+        Path home = Files.createDirectories(Bundles.root("elb-presence", folder.resolve("opt")));
+        Path installed = Files.writeString(home.resolve("file"), "installed");
+
+        ToolRunner.Run run = ToolRunner.withoutJbang("Install", ToolRunner.NEWEST_JDK)
+                .env(Bundle.PARENT_VARIABLE, folder + "/opt")
+                .args("elb-presence", "--from", ToolRunner.built().toString(), "--bundle", folder + "/to")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).contains("cannot create " + home, Bundle.PARENT_VARIABLE);
+        assertThat(installed).hasContent("installed");
+        assertThat(folder.resolve("to")).isEmptyDirectory();
     }
 
     @Test

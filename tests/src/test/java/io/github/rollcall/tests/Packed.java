@@ -33,6 +33,9 @@ public final class Packed {
                 // Only this tool's package is installed by a test.
                 if (t.equals("elb-presence") && Files.isExecutable(Path.of("/usr/bin/dpkg-deb"))) {
                     Bundles.build(t, folder, "--deb");
+                } else if (t.equals("clustercron")) {
+                    // The tests unpack this bundle elsewhere, so they also show that a release's bundle can be moved.
+                    Bundles.buildAsRelease(t, folder, folder);
                 } else {
                     Bundles.build(t, folder);
                 }
