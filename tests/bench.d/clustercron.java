@@ -164,10 +164,12 @@ class ClusterCronBench {
         for (String work : List.of("elb: ", "slot: ", "S3 slot: ")) {
             into.addRatiosToBundle("clustercron", way -> aws.row(work + way));
         }
-        if (all.containsKey(ELB_WITH_BOTO3)) {
-            into.addRatio(aws.row(ELB), "relative to boto3", aws.row(ELB_WITH_BOTO3));
+        for (String python : List.of(ELB_WITH_BOTO3, S3_SLOT_WITH_BOTO3)) {
+            String work = python.substring(0, python.indexOf(':'));
+            all.keySet().stream()
+                    .filter(who -> who.startsWith(work) && all.containsKey(python))
+                    .forEach(who -> into.addRatio(aws.row(who), "relative to boto3", aws.row(python)));
         }
-        into.addRatio(aws.row(S3_SLOT), "relative to boto3", aws.row(S3_SLOT_WITH_BOTO3));
     }
 
     private static String etcdctl() {

@@ -200,7 +200,7 @@ class ElbPresenceBench {
     private static void addIdle(Measurements measured, String who, Run run, double cpuBefore, long idleMillis) {
         double cpuMillis = (Measurements.cpu(run.handle()) - cpuBefore) * 1_000;
         measured.add(who, "idle CPU %", 100 * cpuMillis / idleMillis);
-        measured.add(who, "idle RSS MiB", Measurements.rss(run.handle()));
+        measured.addMemory(who, run.handle());
     }
 
     private static Map<String, ToolRunner> contestants() {
@@ -246,7 +246,7 @@ class ElbPresenceBench {
         Thread.sleep(7_000);
         for (Started started : all) {
             try (Run run = started.run()) {
-                measured.add(started.who(), "idle RSS MiB", Measurements.rss(run.handle()));
+                measured.addMemory(started.who(), run.handle());
                 int calls = aws.calls();
                 long term = System.nanoTime();
                 run.signal("TERM");

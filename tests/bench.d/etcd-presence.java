@@ -196,7 +196,7 @@ class EtcdPresenceBench {
                 long revision = etcd.revision();
                 double cpu = Measurements.cpu(run.handle());
                 Thread.sleep(idleSeconds * 1_000L);
-                idle.add(who, "RSS MiB", Measurements.rss(run.handle()));
+                idle.addMemory(who, run.handle());
                 idle.add(who, "CPU %", (Measurements.cpu(run.handle()) - cpu) / idleSeconds * 100);
                 idle.add(who, "etcd writes a minute", (etcd.revision() - revision) * 60.0 / idleSeconds);
                 for (int i = 0; i < runs; i++) {

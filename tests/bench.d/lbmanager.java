@@ -119,7 +119,10 @@ class LbManagerBench {
             for (String keys : System.getenv()
                     .getOrDefault("ROLLCALL_BENCH_KEYS", "500000")
                     .split(",")) {
-                bench.measureScale(Integer.parseInt(keys));
+                for (Map.Entry<String, ToolRunner> way :
+                        ToolRunner.ways("lbmanager").entrySet()) {
+                    bench.measureScale(Integer.parseInt(keys), way.getKey(), way.getValue());
+                }
             }
             System.out.printf("at scale, load balancers of 100 members, --resync 10s%n%s%n", bench.scale);
         }
@@ -154,18 +157,25 @@ class LbManagerBench {
     // --- new keys during resyncs
 
     private static TextTable measureResync() throws Exception {
-        TextTable table =
-                new TextTable("", "keys", "median ms", "p99 ms", "p99/median", "RSS MiB", "peak MiB", "CPU s");
+        TextTable table = new TextTable(
+                "", "keys", "median ms", "p99 ms", "p99/median", "RSS MiB", "anonymous MiB", "peak MiB", "CPU s");
+        for (Map.Entry<String, ToolRunner> way : ToolRunner.ways("lbmanager").entrySet()) {
+            try (EtcdServer etcd = EtcdServer.start();
+                    StandInElb aws = StandInElb.start()) {
+                populate(aws, etcd, 1_000);
+                try (Run run =
+                        profiled(way.getValue(), aws, etcd, "--resync", "10s").start()) {
+                    says(run, "lbmanager: ready");
+                    // The first calls of a JVM are slower, and a daemon runs for a long time.
+                    latencies(aws, etcd, 0, 50);
+                    double cpu = Measurements.cpu(run.handle());
+                    addLatencies(table, way.getKey(), latencies(aws, etcd, 50, 350), run, cpu);
+                }
+            }
+        }
         try (EtcdServer etcd = EtcdServer.start();
                 StandInElb aws = StandInElb.start()) {
-            populate(aws, etcd, 1_000);
-            try (Run run = profiled(aws, etcd, "--resync", "10s").start()) {
-                says(run, "lbmanager: ready");
-                // The first calls of a JVM are slower, and a daemon runs for a long time.
-                latencies(aws, etcd, 0, 50);
-                double cpu = Measurements.cpu(run.handle());
-                addLatencies(table, "lbmanager", latencies(aws, etcd, 50, 350), run, cpu);
-            }
+            aws.make(names(410), Set.of());
             if (awscli()) {
                 try (Run run = withEtcdctl(ToolRunner.command("sh", "-c", SHELL), aws, etcd)
                         .start()) {
@@ -179,6 +189,7 @@ class LbManagerBench {
                             "etcdctl watch and awscli",
                             millis.length,
                             "%.1f".formatted(percentile(millis, 50)),
+                            "",
                             "",
                             "",
                             "",
@@ -215,6 +226,7 @@ class LbManagerBench {
                 "%.1f".formatted(p99),
                 "%.1f".formatted(p99 / median),
                 "%.0f".formatted(Measurements.rss(run.handle())),
+                "%.0f".formatted(Measurements.anonymous(run.handle())),
                 "%.0f".formatted(Measurements.peak(run.handle())),
                 "%.1f".formatted(Measurements.cpu(run.handle()) - cpuBefore));
     }
@@ -223,9 +235,9 @@ class LbManagerBench {
         return sorted[(sorted.length * percent + 99) / 100 - 1];
     }
 
-    /** Returns the bundle's command. It inherits {@code ROLLCALL_JAVA_OPTIONS}, for profiling. */
-    private static ToolRunner profiled(StandInElb aws, EtcdServer etcd, String... args) {
-        return withEtcdctl(ToolRunner.bundled("lbmanager"), aws, etcd)
+    /** Returns the command of a daemon. It inherits {@code ROLLCALL_JAVA_OPTIONS}, for profiling. */
+    private static ToolRunner profiled(ToolRunner tool, StandInElb aws, EtcdServer etcd, String... args) {
+        return withEtcdctl(tool, aws, etcd)
                 .env("ROLLCALL_JAVA_OPTIONS", System.getenv().getOrDefault("ROLLCALL_JAVA_OPTIONS", ""))
                 .args("--aws-rate", "50")
                 .args(args);
@@ -469,7 +481,7 @@ class LbManagerBench {
                     Thread.sleep(resync * 1_000L);
                     atRest.add(who, "AWS calls", aws.calls() - calls);
                     atRest.add(who, "CPU s", Measurements.cpu(run.handle()) - cpu);
-                    atRest.add(who, "RSS MiB", Measurements.rss(run.handle()));
+                    atRest.addMemory(who, run.handle());
                 }
             }
         }
@@ -477,13 +489,13 @@ class LbManagerBench {
 
     // --- at scale
 
-    private void measureScale(int keys) throws Exception {
-        String who = String.format("%,d keys", keys);
+    private void measureScale(int keys, String way, ToolRunner tool) throws Exception {
+        String who = String.format("%,d keys: %s", keys, way);
         int resync = 10;
         try (EtcdServer etcd = EtcdServer.start();
                 StandInElb aws = StandInElb.start()) {
             populate(aws, etcd, keys / 100);
-            ToolRunner manager = profiled(aws, etcd, "--resync", resync + "s");
+            ToolRunner manager = profiled(tool, aws, etcd, "--resync", resync + "s");
             long start = System.nanoTime();
             try (Run run = manager.start()) {
                 says(run, "lbmanager: ready");
@@ -497,7 +509,7 @@ class LbManagerBench {
                 for (double millis : latencies(aws, etcd, 0, Math.min(30, keys / 100))) {
                     scale.add(who, "put to visible ms", millis);
                 }
-                scale.add(who, "RSS MiB", Measurements.rss(run.handle()));
+                scale.addMemory(who, run.handle());
                 scale.add(who, "peak MiB", Measurements.peak(run.handle()));
             }
         }

@@ -89,6 +89,17 @@ public final class Measurements {
         return memory(process, "VmRSS:");
     }
 
+    /** Returns the part of {@link #rss} that no file backs. A host without swap cannot reclaim it. */
+    public static double anonymous(ProcessHandle process) {
+        return memory(process, "RssAnon:");
+    }
+
+    /** Adds the resident memory of a running daemon, and its anonymous part. */
+    public void addMemory(String contestant, ProcessHandle daemon) {
+        add(contestant, "RSS MiB", rss(daemon));
+        add(contestant, "anonymous MiB", anonymous(daemon));
+    }
+
     /** The most that {@link #rss} has been. */
     public static double peak(ProcessHandle process) {
         return memory(process, "VmHWM:");
