@@ -108,7 +108,7 @@ class KeepOutRunbookTest extends RunbookScene {
     }
 
     private Runbook runbook(String heading) throws IOException {
-        return new Runbook("elb-presence.md", heading)
+        return new Runbook("elb-presence-runbook.md", heading)
                 .with("ID", id)
                 .with("REGION", Moto.REGION)
                 .with("GROUP", group)

@@ -117,7 +117,7 @@ class TakeTurnsBootTest extends BootScene {
     @Tag(Tier.LONG)
     void theRecipeKeepsAFailedDeploymentOutOfService() throws IOException {
         Host host = boot("192.0.2.10", WebScene.UNIT, "nginx");
-        Guide recipe = new Guide("../elb-presence.md");
+        Guide recipe = new Guide("../elb-presence-runbook.md");
 
         recipe.run(host.guest, "systemctl disable --now");
         host.guest.sh("systemctl restart nginx");
