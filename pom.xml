@@ -504,7 +504,7 @@
   </build>
 
   <profiles>
-    <!-- What Maven Central wants beside the jar; reproducible, like the jar. -->
+    <!-- Builds reproducible jars of the sources and the Javadoc. Maven Central requires both, and ./jbang publish uses the Javadoc. -->
     <profile>
       <id>release</id>
       <build>
@@ -531,6 +531,23 @@
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
               <!-- JDK 17 crashes while it writes the "use" pages for the methods of a hidden class. -->
               <use>false</use>
+              <doctitle>Rollcall ${project.version}</doctitle>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <!-- lib/src/main/javadoc/overview.html explains the groups. -->
+              <groups>
+                <group>
+                  <title>For scripts</title>
+                  <packages>io.github.rollcall.script</packages>
+                </group>
+                <group>
+                  <title>For tools of your own</title>
+                  <packages>io.github.rollcall.aws:io.github.rollcall.ec2:io.github.rollcall.etcd:io.github.rollcall.lifecycle:io.github.rollcall.loadbalancer:io.github.rollcall.membership:io.github.rollcall.process:io.github.rollcall.tool</packages>
+                </group>
+                <group>
+                  <title>Used by Rollcall&#8217;s own scripts</title>
+                  <packages>io.github.rollcall.check:io.github.rollcall.clustercron:io.github.rollcall.containers:io.github.rollcall.elbpresence:io.github.rollcall.etcdcluster*:io.github.rollcall.install:io.github.rollcall.lbmanager*</packages>
+                </group>
+              </groups>
             </configuration>
             <executions>
               <execution>

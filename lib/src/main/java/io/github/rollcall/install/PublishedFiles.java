@@ -133,6 +133,9 @@ final class PublishedFiles {
                         artifact("rollcall-all", release, ".jar"))
                 .filter(file -> Files.exists(repository.resolve(file)))
                 .forEach(files::add);
+        if (new JavadocJar(repository, release).isCurrent()) {
+            files.add(artifact("rollcall", release, "-javadoc.jar"));
+        }
         files.add(artifact("rollcall", release, ".jar"));
         Path maven = folder.resolve("maven");
         for (String file : files) {
@@ -230,7 +233,7 @@ final class PublishedFiles {
     }
 
     /** Returns the path of one of our files in a Maven repository. */
-    private static String artifact(String name, String version, String ending) {
+    static String artifact(String name, String version, String ending) {
         return "io/github/rollcall/" + name + "/" + version + "/" + name + "-" + version + ending;
     }
 }

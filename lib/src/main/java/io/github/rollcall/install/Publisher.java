@@ -65,10 +65,13 @@ public final class Publisher {
         this.tools = tools;
     }
 
-    /** Returns a publisher that first builds the libraries of earlier releases from the checkout's git history. */
+    /** Returns a publisher that first builds the libraries of earlier releases from the checkout's git history, and the Javadoc. */
     public Publisher withEarlierReleases() {
-        return new Publisher(
-                checkout, repository, maker, () -> new EarlierReleases(checkout).install(repository), tools);
+        Preparation builds = () -> {
+            new EarlierReleases(checkout).install(repository);
+            new JavadocJar(repository, PublishedFiles.versionOf(checkout)).install(checkout);
+        };
+        return new Publisher(checkout, repository, maker, builds, tools);
     }
 
     /**

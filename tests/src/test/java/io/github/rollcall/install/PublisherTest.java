@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonParser;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -104,6 +105,23 @@ class PublisherTest {
             }
         }
         return contents;
+    }
+
+    @Test
+    void theJavadocIsPublishedUnlessItIsOlderThanTheLibrary() throws Exception {
+        String jar = GROUP + VERSION + "/rollcall-" + VERSION + "-javadoc.jar";
+        write(repository.resolve(jar), "old");
+        Files.setLastModifiedTime(repository.resolve(jar), FileTime.fromMillis(1_000));
+        JavadocJar javadoc = new JavadocJar(repository, VERSION);
+
+        try (InProcess.Recording log = new InProcess.Recording()) {
+            javadoc.install(folder.resolve("no sources"));
+            assertThat(log.err()).contains("cannot build the Javadoc");
+        }
+        assertThat(publish()).doesNotContainKey("maven/" + jar);
+
+        write(repository.resolve(jar), "new");
+        assertThat(publish()).containsEntry("maven/" + jar, "new").containsKey("maven/" + jar + ".sha1");
     }
 
     @Test

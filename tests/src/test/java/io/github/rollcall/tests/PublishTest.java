@@ -8,6 +8,7 @@ import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.harness.WebFolder;
+import io.github.rollcall.install.BuiltJavadoc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +29,11 @@ class PublishTest extends ElbPresenceScene {
 
     private final ToolRunner publish = ToolRunner.withoutJbang("Publish")
             .env("JBANG_REPO", Servers.repository().toString());
+
+    @BeforeAll
+    static void buildTheJavadoc() throws InterruptedException {
+        BuiltJavadoc.jar();
+    }
 
     private static void assertIsZero(Run run) {
         assertThat(run.exit()).as("%s", run).isZero();
@@ -61,6 +68,9 @@ class PublishTest extends ElbPresenceScene {
             Files.setLastModifiedTime(bundle, FileTime.from(Instant.now().plus(1, ChronoUnit.DAYS)));
         }
         assertIsZero(publish.args("--to", site.toString(), "--url", URL).run());
+        assertThat(site.resolve("maven/io/github/rollcall/rollcall/" + ToolRunner.version()))
+                .isDirectoryContaining("glob:**-sources.jar")
+                .isDirectoryContaining("glob:**-javadoc.jar");
         Path central = Servers.linkRepositoryWithout("io/github/rollcall", site.resolve("central"));
         // What anybody may publish there one day; the company's own goes before it.
         Path other = Files.createDirectories(central.resolve("io/github/rollcall/rollcall/" + ToolRunner.version()));
