@@ -134,11 +134,22 @@ class RollTargetGroup extends Tool {
         }
     }
 
-    /** The group at one moment. The members include those that an earlier run left out. */
-    private record Listing(List<String> leftOut, List<Registration> members) {
+    /**
+     * The group at one moment.
+     *
+     * @param members includes those that an earlier run left out
+     * @param takenOut the members that {@code takeOut(instance)} keeps out, which get no turn
+     */
+    private record Listing(List<String> leftOut, List<Registration> members, List<Registration> takenOut) {
         static Listing of(Rollcall rc, String name) {
+            List<String> leftOut =
+                    rc.leftOut(name).stream().map(Registration::member).toList();
+            List<Registration> all = rc.members(name);
+            Predicate<Registration> isTakenOut = one -> one.state() == State.ABSENT && !leftOut.contains(one.member());
             return new Listing(
-                    rc.leftOut(name).stream().map(Registration::member).toList(), rc.members(name));
+                    leftOut,
+                    all.stream().filter(isTakenOut.negate()).toList(),
+                    all.stream().filter(isTakenOut).toList());
         }
 
         Set<String> ids() {
@@ -240,6 +251,9 @@ class RollTargetGroup extends Tool {
     private void warnAboutSkipped(Set<String> pending, Listing start, Listing end) {
         Log log = Log.of(balancer());
         pending.forEach(id -> log.warn("skipped, because it was deregistered during the roll", "member", id));
+        end.takenOut().stream()
+                .filter(one -> start.ports(one.id()).findAny().isEmpty())
+                .forEach(one -> log.warn("skipped, because a script has taken it out", "member", one.id()));
         Set<String> added = end.ids();
         added.removeAll(start.ids());
         added.stream()

@@ -101,8 +101,27 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Returns the members of a load balancer or target group, including those that are draining. The members of {@link #leftOut}
-     * come first, so that a loop over this list continues where an interrupted run stopped.
+     * Returns the sorted names of the region's classic load balancers and target groups, as {@code elb/NAME} and {@code tg/NAME}.
+     * Target groups of Lambda functions or of load balancers are omitted, because the other methods do not accept them.
+     */
+    public List<String> balancers() {
+        return clients.registrations().balancers();
+    }
+
+    /**
+     * Returns the sorted IDs or addresses of the members that {@link #master} counts as in service. A member whose health is unknown
+     * is omitted.
+     *
+     * @param fleet as in {@link #master}
+     * @throws RollcallException with 78 if the fleet does not exist
+     */
+    public List<String> instances(String fleet) {
+        return jobs().instances(fleet(fleet));
+    }
+
+    /**
+     * Returns the members of a load balancer or target group, including those that are draining or that {@link #takeOut(String)} has
+     * taken out. The members of {@link #leftOut} come first, so that a loop over this list continues where an interrupted run stopped.
      */
     public List<Registration> members(String balancer) {
         return clients.registrations().members(balancer);
@@ -115,6 +134,16 @@ public final class Rollcall implements AutoCloseable {
             Log.of(balancer).warn("has no members");
         }
         return members.stream().filter(member -> !member.isHealthy()).toList();
+    }
+
+    /**
+     * Waits until at least {@code count} members are healthy. In a target group, each port of an instance is a member.
+     *
+     * @param timeout the longest wait, during which a request that fails temporarily is repeated
+     * @throws RollcallException with 75 at the timeout. The message names the other members and their reasons.
+     */
+    public void awaitHealthy(String balancer, int count, Duration timeout) {
+        clients.registrations().awaitHealthy(balancer, count, timeout);
     }
 
     /**
@@ -140,8 +169,20 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Deregisters members and waits until they are drained. If that fails, the members are not registered again. It logs a
-     * warning if no healthy member remains.
+     * Drains an instance or address from every load balancer, and keeps it out until {@link #putBack(String)} is called. It refuses
+     * whatever {@link #whileOut(String, Block)} refuses, and has the same timeout of 10 minutes. If the drain fails or a signal arrives
+     * during it, the members are registered again.
+     *
+     * @throws RollcallException with 75 if no healthy member would remain, for example because a script has taken out the other member
+     *     of a pair; with 78 if the instance is in no load balancer or in a QUIC target group
+     */
+    public void takeOut(String instance) {
+        clients.registrations().takeOut(instance, WAIT);
+    }
+
+    /**
+     * Deregisters members and waits until they are drained. If that fails, the members are not registered again. Unlike {@link
+     * #takeOut(String)}, it also deregisters the last healthy member, and logs a warning.
      *
      * @param timeout the longest wait for all members, and the time for which a failed request is retried
      * @throws RollcallException with 75 if no healthy member would remain because an interrupted run of the same {@code .jsh} script

@@ -9,7 +9,10 @@ import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.ScalingGroup;
+import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +95,11 @@ class ManualScriptsTest {
                 .filteredOn(line -> line.startsWith("// "))
                 .map(line -> line.substring(3))
                 .containsExactlyInAnyOrder(
+                        "who-is-out.jsh",
+                        "await.jsh",
+                        "out.jsh",
+                        "back.jsh",
+                        "blue-green.jsh",
                         "unhealthy.jsh",
                         "patch.jsh",
                         "on-notice.jsh",
@@ -116,6 +124,69 @@ class ManualScriptsTest {
         assertThat(run.out())
                 .startsWith("elb/" + web + " " + stopped + " out of service")
                 .hasLineCount(1);
+    }
+
+    private Balancer api(StrictAws aws, String... members) {
+        variables.put("AWS_ENDPOINT_URL", aws.url().toString());
+        return aws.withoutLimits()
+                .targetGroup("api")
+                .with(members)
+                .deregistrationDelay(Duration.ZERO)
+                .healthyAfter(Duration.ZERO);
+    }
+
+    @Test
+    void whoIsOutNamesAnUnhealthyMemberAndOneThatWasTakenOutUntilItIsBack() throws IOException {
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            variables.put("AWS_ENDPOINT_URL", aws.url().toString());
+            aws.withoutLimits().classic("web").with("i-1", "i-2").failHealthChecks("i-2");
+            Balancer db = pair(aws).passHealthChecks("10.0.0.2");
+
+            output(shell("out.jsh", "10.0.0.1").run());
+            assertThat(output(shell("who-is-out.jsh").run()).lines())
+                    .satisfiesExactly(
+                            line -> assertThat(line).startsWith("elb/web i-2 out of service"),
+                            line -> assertThat(line).startsWith("tg/db 10.0.0.1:8080 absent (taken out by a script"));
+            output(shell("back.jsh", "10.0.0.1").run());
+
+            assertThat(db.state("10.0.0.1")).isEqualTo(Balancer.State.HEALTHY);
+        }
+    }
+
+    @Test
+    void awaitReturnsWhenTheThirdMemberIsHealthy() throws IOException {
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer api = api(aws, "i-1", "i-2", "i-3").failHealthChecks("i-3");
+            InProcess.Run run = shell("await.jsh").start();
+            await().until(() -> aws.calls("DescribeTargetHealth").size() >= 2);
+
+            api.passHealthChecks("i-3");
+
+            output(run);
+        }
+    }
+
+    @Test
+    void blueStaysInServiceUntilAllOfGreenIsHealthy() throws IOException {
+        try (StrictAws aws = StrictAws.inRealTime()) {
+            Balancer api = api(aws, "i-b1", "i-b2", "i-other").failHealthChecks("i-g2");
+            ScalingGroup blue = aws.group("blue");
+            ScalingGroup green = aws.group("green");
+            List.of(blue.instance("i-b1"), blue.instance("i-b2"), green.instance("i-g1"))
+                    .forEach(ScalingInstance::launch);
+            InProcess.Run early = shell("blue-green.jsh").run();
+            assertThat(early.exit()).as("%s", early).isEqualTo(75);
+
+            green.instance("i-g2").launch();
+            InProcess.Run run = shell("blue-green.jsh").start().says("registered", 2);
+            int polls = aws.calls("DescribeTargetHealth").size();
+            await().until(() -> aws.calls("DescribeTargetHealth").size() >= polls + 3);
+            assertThat(aws.calls("DeregisterTargets")).isEmpty();
+            api.passHealthChecks("i-g2");
+
+            output(run);
+            assertThat(api.registered()).map(Member::id).containsExactlyInAnyOrder("i-g1", "i-g2", "i-other");
+        }
     }
 
     @Test

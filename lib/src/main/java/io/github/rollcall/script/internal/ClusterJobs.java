@@ -24,6 +24,7 @@ import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.clustercron.internal.stores.StoreChoice;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Printable;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -117,13 +119,25 @@ public final class ClusterJobs {
 
     /** Elects the master of a fleet, to which this instance need not belong. It fails if the master cannot be determined. */
     public MasterElection election(String fleet) {
-        Fleet nodes = fleet(fleet);
-        FleetReader reader = new FleetReader(nodes);
+        return read(fleet, members -> MasterElection.of(members, null, null).certain());
+    }
+
+    /** Returns the sorted IDs of the members that are in service on at least one port. */
+    public List<String> instances(String fleet) {
+        return read(fleet, members -> members.stream()
+                .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
+                .map(health -> health.member().id())
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
+    private <T> T read(String fleet, Function<List<MemberHealth>, T> result) {
+        FleetReader reader = new FleetReader(fleet(fleet));
         return Retry.withBackoff(Duration.ofSeconds(2), Duration.ofSeconds(10))
                 .when(failure -> failure.exit() == ExitCode.TEMPORARY)
                 .within(Elector.USUAL_RETRY)
-                .get(() -> MasterElection.of(reader.health(aws.get(), self), null, null)
-                        .certain());
+                .get(() -> result.apply(reader.health(aws.get(), self)));
     }
 
     private RunResult run(Runnable block, Slot slot, AtomicReference<Throwable> failure) {

@@ -18,13 +18,17 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Finds load balancers by name, and the registrations of an instance or an address. */
 @NullMarked
@@ -45,6 +49,39 @@ record Balancers(AwsClients aws, Hosts hosts) {
         TargetGroupClient.Ref ref = TargetGroupClient.Ref.parse(name.substring(BalancerName.GROUP.length()));
         TargetGroupClient group = TargetGroupClient.find(aws, new TargetGroupClient.Ref(ref.nameOrArn(), null));
         return new Place(name, group.arn(), group, ref.port());
+    }
+
+    /** Adds the name to a failure, because the message of AWS does not always say which name it did not find. */
+    static RollcallException naming(String name, RollcallException failure) {
+        return AwsErrors.isNotFound(failure)
+                ? new RollcallException(failure.exit(), name + ": " + failure.getMessage(), failure)
+                : failure;
+    }
+
+    /** Returns the sorted names of all load balancers and target groups that {@link #named} accepts. */
+    List<String> names(Retry retry) {
+        List<String> classic = retry.get(() -> AwsErrors.translate(() -> aws
+                .client(ElasticLoadBalancingClient.builder())
+                .describeLoadBalancersPaginator()
+                .loadBalancerDescriptions()
+                .stream()
+                .map(one -> BalancerName.CLASSIC + one.loadBalancerName())
+                .toList()));
+        Stream<String> groups = retry.get(this::targetGroups).stream()
+                .filter(group ->
+                        group.targetType() == TargetTypeEnum.INSTANCE || group.targetType() == TargetTypeEnum.IP)
+                .map(group -> BalancerName.GROUP + group.targetGroupName());
+        return Stream.concat(classic.stream(), groups).sorted().toList();
+    }
+
+    private List<TargetGroup> targetGroups() {
+        return AwsErrors.translate(() ->
+                aws
+                        .client(ElasticLoadBalancingV2Client.builder())
+                        .describeTargetGroupsPaginator()
+                        .targetGroups()
+                        .stream()
+                        .toList());
     }
 
     private static Place place(String name, LoadBalancer balancer) {
@@ -97,16 +134,11 @@ record Balancers(AwsClients aws, Hosts hosts) {
     }
 
     private Optional<String> onlyVpc(String address) {
-        List<String> vpcs = AwsErrors.translate(() ->
-                aws
-                        .client(ElasticLoadBalancingV2Client.builder())
-                        .describeTargetGroupsPaginator()
-                        .targetGroups()
-                        .stream()
-                        .filter(group -> group.vpcId() != null)
-                        .map(TargetGroup::vpcId)
-                        .distinct()
-                        .toList());
+        List<String> vpcs = targetGroups().stream()
+                .map(TargetGroup::vpcId)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
         if (vpcs.size() > 1) {
             throw RollcallException.withRemedy(
                     ExitCode.USAGE,

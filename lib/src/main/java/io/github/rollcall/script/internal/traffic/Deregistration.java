@@ -38,7 +38,9 @@ record Deregistration(
     enum Intent {
         /** {@code whileOut} or {@code putBack} has not finished. */
         TEMPORARY,
-        /** {@code takeOut} was called, and the member may be meant to stay out. */
+        /** {@code takeOut(instance)} was called. The member is temporarily out, but only {@code putBack} may register it again. */
+        HELD,
+        /** {@code takeOut} was called with a list, and the member may be meant to stay out. */
         INDEFINITE
     }
 
@@ -63,7 +65,11 @@ record Deregistration(
     }
 
     boolean isTemporary() {
-        return intent == Intent.TEMPORARY;
+        return intent != Intent.INDEFINITE;
+    }
+
+    boolean isHeld() {
+        return intent == Intent.HELD;
     }
 
     Deregistration with(Intent changed) {
@@ -124,8 +130,8 @@ record Deregistration(
     }
 
     Registration asRegistration() {
-        return new Registration(
-                balancer, member.id(), member.port(), State.ABSENT, "left out by a script; " + remedy());
+        String reason = (isHeld() ? "taken" : "left") + " out by a script; " + remedy();
+        return new Registration(balancer, member.id(), member.port(), State.ABSENT, reason);
     }
 
     String remedy() {

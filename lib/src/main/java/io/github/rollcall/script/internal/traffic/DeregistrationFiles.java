@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.script.internal.traffic.Deregistration.Intent;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -58,7 +59,11 @@ record DeregistrationFiles(Path folder) {
         fields.setProperty("port", Objects.toString(record.member().port(), ""));
         fields.setProperty("owner", record.owner().id());
         fields.setProperty("vpc", record.owner().vpc());
-        fields.setProperty("intent", record.intent().name());
+        // Scripts of earlier releases share the folder, and ignore a record with an intent that they do not know.
+        fields.setProperty("intent", (record.isHeld() ? Intent.TEMPORARY : record.intent()).name());
+        if (record.isHeld()) {
+            fields.setProperty("isHeld", "true");
+        }
         fields.setProperty("wasHealthy", String.valueOf(record.wasHealthy()));
         fields.setProperty("isDrained", String.valueOf(record.isDrained()));
         fields.setProperty("isReturning", String.valueOf(record.isReturning()));
@@ -108,7 +113,9 @@ record DeregistrationFiles(Path folder) {
                     field(fields, "place"),
                     new Member(field(fields, "id"), port.isEmpty() ? null : Integer.valueOf(port)),
                     new Deregistration.Owner(field(fields, "owner"), field(fields, "vpc")),
-                    Deregistration.Intent.valueOf(field(fields, "intent")),
+                    Boolean.parseBoolean(fields.getProperty("isHeld"))
+                            ? Intent.HELD
+                            : Intent.valueOf(field(fields, "intent")),
                     Boolean.parseBoolean(field(fields, "wasHealthy")),
                     Boolean.parseBoolean(field(fields, "isDrained")),
                     Boolean.parseBoolean(field(fields, "isReturning")),

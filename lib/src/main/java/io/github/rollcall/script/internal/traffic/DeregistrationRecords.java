@@ -101,7 +101,8 @@ final class DeregistrationRecords {
 
     /** Returns true if the record is from {@code whileOut}, or from a {@code takeOut} of this script that is not final. */
     boolean isUnfinished(Deregistration record) {
-        return record.isTemporary() || record.script().equals(life.id());
+        return record.intent() == Deregistration.Intent.TEMPORARY
+                || record.script().equals(life.id());
     }
 
     void save(Deregistration record) {
@@ -233,6 +234,7 @@ final class DeregistrationRecords {
     /** Returns the records of members that should have been put back, and that no script is working on. It makes no request. */
     List<Deregistration> overdue() {
         return files().all().stream()
+                .filter(record -> !record.isHeld())
                 .filter(record -> record.isTemporary()
                         ? !MemberLocks.isTaken(folder(), record.key())
                         : life.isObserved() && isFromAnEarlierRun(record))
@@ -265,7 +267,7 @@ final class DeregistrationRecords {
     /** Returns the instances and addresses that an earlier run has left out of any load balancer. */
     Set<String> unfinishedOwners() {
         return files().all().stream()
-                .filter(record -> record.isTemporary() && isAbandoned(record))
+                .filter(record -> record.isTemporary() && !record.isHeld() && isAbandoned(record))
                 .map(record -> record.owner().id())
                 .collect(Collectors.toSet());
     }

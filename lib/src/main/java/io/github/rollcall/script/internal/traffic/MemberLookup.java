@@ -26,10 +26,21 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
     enum Call {
         TAKE_OUT,
         PUT_BACK,
-        WHILE_OUT;
+        WHILE_OUT,
+        /** {@code takeOut(instance)}. */
+        HOLD;
 
         Intent intent() {
-            return this == TAKE_OUT ? Intent.INDEFINITE : Intent.TEMPORARY;
+            return switch (this) {
+                case TAKE_OUT -> Intent.INDEFINITE;
+                case PUT_BACK, WHILE_OUT -> Intent.TEMPORARY;
+                case HOLD -> Intent.HELD;
+            };
+        }
+
+        /** A roll must not take over a member that {@code takeOut(instance)} holds, because it would put that member back. */
+        boolean mayTakeOver(Deregistration record) {
+            return !record.isHeld() || this == HOLD || this == PUT_BACK;
         }
     }
 
@@ -73,8 +84,9 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
 
     /** The record may have been deleted since the search, or replaced by that of a {@code takeOut}. */
     private ChangedMember leftOut(Place place, Deregistration found, Call call) {
-        Optional<Deregistration> current =
-                records.find(found.key()).filter(record -> call != Call.WHILE_OUT || records.isUnfinished(record));
+        Optional<Deregistration> current = records.find(found.key())
+                .filter(call::mayTakeOver)
+                .filter(record -> call != Call.WHILE_OUT || records.isUnfinished(record));
         return new ChangedMember(
                 place,
                 current.orElse(found).with(call.intent()),
@@ -84,7 +96,8 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
     private ChangedMember target(Place place, Registration given, Optional<SearchResult> search, Call call) {
         Member member = place.member(given.id(), given.port());
         String key = Deregistration.key(place.key(), member);
-        Optional<Deregistration> recorded = records.find(key).filter(record -> mayContinue(record, given, call));
+        Optional<Deregistration> recorded =
+                records.find(key).filter(call::mayTakeOver).filter(record -> mayContinue(record, given, call));
         Deregistration record = new Deregistration(
                 place.name(),
                 place.key(),
@@ -108,7 +121,8 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
         return switch (call) {
             case PUT_BACK -> true;
             case TAKE_OUT -> records.isUnfinished(record) || ChangedMember.isOut(given.state()) || isNamed(given);
-            case WHILE_OUT -> record.isTemporary() || (records.isUnfinished(record) && given.state() != State.DRAINING);
+            case WHILE_OUT, HOLD ->
+                record.isTemporary() || (records.isUnfinished(record) && given.state() != State.DRAINING);
         };
     }
 

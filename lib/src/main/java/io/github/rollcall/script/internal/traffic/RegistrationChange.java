@@ -53,18 +53,40 @@ final class RegistrationChange {
     }
 
     void whileOut(List<ChangedMember> targets, Runnable block) {
-        targets.stream().filter(one -> one.origin() == Origin.LEFT_OUT).forEach(one -> {
-            one.log().info("continuing after an earlier run left it out", "member", one.member());
-            out.put(one.deregistration().key(), one);
-        });
         watched(() -> {
-            LastMemberGuard guard = new LastMemberGuard(clock, records, targets);
-            List<ChangedMember> current = guard.admit(traffic.retry(), this::begin);
-            drainOrUndo(current, guard);
+            List<ChangedMember> current = drainIfSafe(targets, "the block did not run");
             block.run();
             exit.finishOnExit();
             giveBack(latest(current), this::stateAfterTheBlock);
         });
+    }
+
+    /** Drains the members as {@link #whileOut} does, and keeps them out. */
+    void hold(List<ChangedMember> targets) {
+        watched(() -> {
+            for (ChangedMember one : drainIfSafe(targets, "takeOut did not finish")) {
+                if (one.isOurs()) {
+                    one.log().info("taken out; " + records.remedy(one.deregistration()), "member", one.member());
+                } else {
+                    one.log()
+                            .warn(
+                                    "another client has deregistered it, so putBack will not register it",
+                                    "member",
+                                    one.member());
+                }
+            }
+        });
+    }
+
+    private List<ChangedMember> drainIfSafe(List<ChangedMember> targets, String consequence) {
+        targets.stream().filter(one -> one.origin() == Origin.LEFT_OUT).forEach(one -> {
+            one.log().info("continuing after an earlier run left it out", "member", one.member());
+            out.put(one.deregistration().key(), one);
+        });
+        LastMemberGuard guard = new LastMemberGuard(clock, records, targets);
+        List<ChangedMember> current = guard.admit(traffic.retry(), this::begin);
+        drainOrUndo(current, guard, consequence);
+        return current;
     }
 
     /** A registration during the block is only a warning, because a restarted service often registers itself. */
@@ -119,7 +141,7 @@ final class RegistrationChange {
     }
 
     /** The block must not run after a failed drain. A member that an earlier run left out is not registered then. */
-    private void drainOrUndo(List<ChangedMember> targets, LastMemberGuard guard) {
+    private void drainOrUndo(List<ChangedMember> targets, LastMemberGuard guard, String consequence) {
         try {
             exit.interruptOnExit();
             throwIfInterrupted();
@@ -131,7 +153,7 @@ final class RegistrationChange {
             exit.finishOnExit();
             // The AWS SDK makes no request on an interrupted thread.
             boolean wasInterrupted = Thread.interrupted();
-            String outcome = "the block did not run";
+            String outcome = consequence;
             try {
                 List<ChangedMember> serving = latest(targets).stream()
                         .filter(one -> one.isOurs() && one.origin() != Origin.LEFT_OUT)

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -57,10 +58,20 @@ public final class ScriptRegistrations {
         this.lookup = new MemberLookup(balancers, records);
     }
 
+    /** Returns the names of the region's load balancers and target groups. */
+    public List<String> balancers() {
+        return balancers.names(whileThrottled());
+    }
+
     /** Returns the members that an earlier run left out, followed by the other members. */
     public List<Registration> members(String name) {
-        Listing listing = list(name);
-        return Stream.concat(listing.leftOut.stream(), listing.others.stream()).toList();
+        return list(name).all();
+    }
+
+    /** Waits until a number of members are healthy. */
+    public void awaitHealthy(String name, int count, Duration timeout) {
+        new HealthWait(name, count, () -> balancers.named(name))
+                .run(clock, timeout, (place, rows) -> list(place, rows).all());
     }
 
     /** Returns only the members that an earlier run left out. */
@@ -68,34 +79,44 @@ public final class ScriptRegistrations {
         return list(name).leftOut;
     }
 
-    private record Listing(List<Registration> leftOut, List<Registration> others) {}
+    private record Listing(List<Registration> leftOut, List<Registration> others) {
+        List<Registration> all() {
+            return Stream.concat(leftOut.stream(), others.stream()).toList();
+        }
+    }
 
     private Listing list(String name) {
         try {
             Place place = balancers.named(name);
-            List<Row> rows = Balancers.rows(place);
-            Map<String, Registration> listed = new LinkedHashMap<>();
-            rows.forEach(row -> listed.put(row.key(), registration(row)));
-            List<Registration> leftOut = new ArrayList<>();
-            for (Deregistration record :
-                    unfinishedIn(place, rows.stream().map(Row::health).toList())) {
-                Registration current = listed.remove(record.key());
-                leftOut.add(current == null ? record.asRegistration() : current);
-            }
-            // An instance that is back here can still be out of another load balancer.
-            Set<String> unfinished = records.unfinishedOwners();
-            Set<String> interrupted = records.ofInterruptedRoll().stream()
-                    .map(record -> record.owner().id())
-                    .collect(Collectors.toSet());
-            return new Listing(
-                    List.copyOf(leftOut),
-                    listed.values().stream()
-                            .sorted(first(unfinished).thenComparing(first(interrupted)))
-                            .toList());
+            return list(place, Balancers.rows(place));
         } catch (RollcallException e) {
-            // The message of AWS does not always say which name it did not find.
-            throw AwsErrors.isNotFound(e) ? new RollcallException(e.exit(), name + ": " + e.getMessage(), e) : e;
+            throw Balancers.naming(name, e);
         }
+    }
+
+    private Listing list(Place place, List<Row> rows) {
+        Map<String, Registration> listed = new LinkedHashMap<>();
+        rows.forEach(row -> listed.put(row.key(), registration(row)));
+        List<Registration> leftOut = new ArrayList<>();
+        for (Deregistration record :
+                unfinishedIn(place, rows.stream().map(Row::health).toList())) {
+            if (record.isHeld()) {
+                listed.putIfAbsent(record.key(), record.asRegistration());
+                continue;
+            }
+            Registration current = listed.remove(record.key());
+            leftOut.add(current == null ? record.asRegistration() : current);
+        }
+        // An instance that is back here can still be out of another load balancer.
+        Set<String> unfinished = records.unfinishedOwners();
+        Set<String> interrupted = records.ofInterruptedRoll().stream()
+                .map(record -> record.owner().id())
+                .collect(Collectors.toSet());
+        return new Listing(
+                List.copyOf(leftOut),
+                listed.values().stream()
+                        .sorted(first(unfinished).thenComparing(first(interrupted)))
+                        .toList());
     }
 
     private static Comparator<Registration> first(Set<String> ids) {
@@ -114,7 +135,8 @@ public final class ScriptRegistrations {
                         record.member()));
         return Stream.concat(
                         records.in(place, listed).stream()
-                                .filter(record -> place.selects(record.member()) && records.isAbandoned(record)),
+                                .filter(record -> place.selects(record.member())
+                                        && (record.isHeld() || records.isAbandoned(record))),
                         life.isObserved() ? takenOut.stream() : Stream.empty())
                 .toList();
     }
@@ -125,15 +147,18 @@ public final class ScriptRegistrations {
                 row.place().name(), health.member().id(), health.member().port(), health.state(), health.words());
     }
 
+    /** Only throttling and timeouts are retried, because nothing is out of service yet. */
+    private Retry whileThrottled() {
+        return clock.retry().when(e -> e.exit() == ExitCode.TEMPORARY).within(Traffic.WHILE_THROTTLED);
+    }
+
     /**
-     * Searches the region. Only throttling and timeouts are retried, because nothing is out of service yet.
+     * Searches the region.
      *
      * @param vpc the VPC of an address, or an empty string
      */
     public List<Registration> registrations(String instance, String vpc) {
-        SearchResult found = search(
-                owner(instance, vpc),
-                clock.retry().when(e -> e.exit() == ExitCode.TEMPORARY).within(Traffic.WHILE_THROTTLED));
+        SearchResult found = search(owner(instance, vpc), whileThrottled());
         found.leftOut().forEach(record -> Log.of(record.balancer())
                 .info("a script took it out; " + record.remedy(), "member", record.member()));
         return found;
@@ -228,25 +253,40 @@ public final class ScriptRegistrations {
         }
     }
 
+    /** Takes an instance or address out of every load balancer under the rules of {@code whileOut}, and keeps it out. */
+    public void takeOut(String instance, Duration timeout) {
+        guarded(searchPatiently(instance, timeout), timeout, Call.HOLD, RegistrationChange::hold);
+    }
+
     /** Runs a block while an instance or address is out of every load balancer. */
     public void whileOut(String instance, Duration timeout, Runnable block) {
+        whileOut(searchPatiently(instance, timeout), timeout, block);
+    }
+
+    private SearchResult searchPatiently(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
-        SearchResult found;
         try {
-            found = search(owner, new Traffic(clock, balancers.hosts(), timeout).retry());
+            return search(owner, new Traffic(clock, balancers.hosts(), timeout).retry());
         } catch (RollcallException e) {
             throw new RollcallException(e.exit(), e.getMessage() + reminders(owner), e);
         }
-        whileOut(found, timeout, block);
     }
 
     /** Runs a block while the members are out. */
     public void whileOut(List<Registration> members, Duration timeout, Runnable block) {
+        guarded(members, timeout, Call.WHILE_OUT, (change, targets) -> change.whileOut(targets, block));
+    }
+
+    private void guarded(
+            List<Registration> members,
+            Duration timeout,
+            Call call,
+            BiConsumer<RegistrationChange, List<ChangedMember>> work) {
         Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
         List<Deregistration> leftOut = members instanceof SearchResult found
                 ? found.leftOut().stream().filter(Deregistration::isTemporary).toList()
                 : List.of();
-        List<ChangedMember> targets = lookup.targets(members, leftOut, Call.WHILE_OUT, traffic);
+        List<ChangedMember> targets = lookup.targets(members, leftOut, call, traffic);
         traffic.throwFailures();
         if (targets.isEmpty()) {
             if (members instanceof SearchResult found) {
@@ -257,7 +297,7 @@ public final class ScriptRegistrations {
         }
         try (MemberLocks claims = new MemberLocks(records.folder())) {
             claim(claims, targets);
-            new RegistrationChange(clock, records, traffic).whileOut(targets, block);
+            work.accept(new RegistrationChange(clock, records, traffic), targets);
         }
     }
 
