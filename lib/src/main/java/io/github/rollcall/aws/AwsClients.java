@@ -19,6 +19,7 @@ import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import io.github.rollcall.tool.internal.HostNetwork;
 import io.github.rollcall.tool.internal.TlsSockets;
 import java.net.URI;
@@ -164,8 +165,8 @@ public final class AwsClients extends ClientDetails {
                     .or(() -> Optional.ofNullable(metadata().identity().region())
                             .filter(name -> !name.isBlank())
                             .map(name -> new Configured("the region from the metadata service", name)))
-                    .orElseThrow(() ->
-                            new RollcallException(ExitCode.CONFIG, "no region: specify --region or set AWS_REGION"));
+                    .orElseThrow(() -> Diagnosis.withRemedyAfterColon(
+                            ExitCode.CONFIG, "no region", "specify --region or set AWS_REGION", null));
             String name = region.value();
             // Emulators and compatible services have other region names, and the SDK has some for global services.
             boolean isAccepted = RegionNames.isValid(name)

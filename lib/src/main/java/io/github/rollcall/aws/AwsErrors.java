@@ -3,6 +3,7 @@ package io.github.rollcall.aws;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.CertificateProblems;
+import io.github.rollcall.tool.internal.Diagnosis;
 import io.github.rollcall.tool.internal.ThreadLimit;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -126,10 +127,10 @@ public final class AwsErrors {
             // A malformed AWS file is a mistake in the configuration.
             throw e.exit() == ExitCode.DATA ? new RollcallException(ExitCode.CONFIG, e.getMessage(), e) : e;
         } catch (RuntimeException e) {
-            throw new RollcallException(
+            throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
-                    "the AWS configuration is not valid: " + rootMessage(e)
-                            + "; check the AWS_ variables and the profile",
+                    "the AWS configuration is not valid: " + rootMessage(e),
+                    "check the AWS_ variables and the profile",
                     e);
         }
     }
@@ -231,26 +232,26 @@ public final class AwsErrors {
             return none.failure;
         }
         if (isFromEndpointRules(cause)) {
-            return new RollcallException(
+            return RollcallException.withRemedy(
                     ExitCode.CONFIG,
-                    "the AWS configuration is not valid: " + rootMessage(e).replace("Invalid Configuration: ", "")
-                            + "; check the region, the endpoint URL, AWS_USE_FIPS_ENDPOINT, AWS_USE_DUALSTACK_ENDPOINT"
+                    "the AWS configuration is not valid: " + rootMessage(e).replace("Invalid Configuration: ", ""),
+                    "check the region, the endpoint URL, AWS_USE_FIPS_ENDPOINT, AWS_USE_DUALSTACK_ENDPOINT"
                             + " and the profile",
                     e);
         }
         // Another time-out of a socket's is that of a connection.
         if (e instanceof ApiCallAttemptTimeoutException
                 || cause instanceof SocketTimeoutException && "Read timed out".equals(cause.getMessage())) {
-            return new RollcallException(ExitCode.UNAVAILABLE, "AWS did not respond within --aws-timeout", e);
+            return Diagnosis.noConnection("AWS did not respond within --aws-timeout", e);
         }
         if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
             // This is the SDK's default chain, in a client that the caller built without AwsClients.
             boolean isTransient = e.getMessage().contains("Failed to load credentials from IMDS")
                     && !e.getMessage().contains("Status Code: 403");
-            return new RollcallException(
+            return Diagnosis.withRemedyAfterColon(
                     isTransient ? ExitCode.UNAVAILABLE : ExitCode.REFUSED,
-                    "no AWS credentials: give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-                            + " or a profile",
+                    "no AWS credentials",
+                    "give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile",
                     e);
         }
         String root = rootMessage(e);
@@ -259,13 +260,14 @@ public final class AwsErrors {
                 .map(Throwable::getMessage)
                 .findFirst()
                 .orElse("");
-        return RollcallException.withRemedy(
+        RollcallException failure = RollcallException.withRemedy(
                 ExitCode.UNAVAILABLE,
                 root.startsWith(FOREIGN)
                         ? root
                         : "AWS cannot be reached" + (endpoint.isEmpty() ? "" : " at " + endpoint) + ": " + root,
                 Ipv6Advice.after(cause, endpoint),
                 e);
+        return root.startsWith(FOREIGN) ? failure : Diagnosis.noConnection(failure);
     }
 
     /** Returns true if the SDK found no endpoint for the configuration. It has no exception type for that. */

@@ -7,6 +7,7 @@ import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -83,9 +84,11 @@ public record MasterElection(List<MemberHealth> members, String master, String s
                 .map(MasterElection::id)
                 .allMatch(id -> id.startsWith("i-") || isSixKnown || ip != null && !id.contains(":"));
         if (!isComparable) {
-            throw new RollcallException(
+            throw Diagnosis.withRemedyAfterColon(
                     ExitCode.CONFIG,
-                    "cannot find this instance among the targets: set --private-ip to its address in their IP version");
+                    "cannot find this instance among the targets",
+                    "set --private-ip to its address in their IP version",
+                    null);
         }
         return null;
     }

@@ -23,6 +23,7 @@ import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -131,7 +132,8 @@ public final class DockerContainers {
                 return gateway.get();
             }
         }
-        throw new RollcallException(ExitCode.CONFIG, "Docker's default bridge has no IPv4 address; specify --host-ip");
+        throw RollcallException.withRemedy(
+                ExitCode.CONFIG, "Docker's default bridge has no IPv4 address", "specify --host-ip", null);
     }
 
     /** Lists Docker's networks. */
@@ -252,10 +254,10 @@ public final class DockerContainers {
             return refusal(what, answer);
         }
         if (root instanceof TimeoutException || root instanceof SocketTimeoutException) {
-            return unavailable(where + " did not respond within " + Durations.format(limit), problem);
+            return Diagnosis.noConnection(where + " did not respond within " + Durations.format(limit), problem);
         }
         if (root instanceof GeneralSecurityException) {
-            return unavailable(
+            return Diagnosis.noConnection(
                     where + " cannot be reached: cannot verify its certificate: " + root.getMessage(), problem);
         }
         if (root instanceof JsonProcessingException || !(root instanceof IOException)) {
@@ -263,11 +265,14 @@ public final class DockerContainers {
         }
         String words = String.valueOf(root.getMessage()).replaceFirst("^Connect to .* failed: ", "");
         if (words.contains("Permission denied")) {
-            String sentence = "permission denied on " + endpoint.uri() + ": run this as root or in the socket's group";
-            return new RollcallException(ExitCode.REFUSED, sentence, problem);
+            return Diagnosis.withRemedyAfterColon(
+                    ExitCode.REFUSED,
+                    "permission denied on " + endpoint.uri(),
+                    "run this as root or in the socket's group",
+                    problem);
         }
         String hint = "unix".equals(endpoint.uri().getScheme()) ? " (is Docker running?)" : "";
-        return unavailable(where + " cannot be reached: " + words + hint, problem);
+        return Diagnosis.noConnection(where + " cannot be reached: " + words + hint, problem);
     }
 
     private RollcallException refusal(String what, DockerException answer) {

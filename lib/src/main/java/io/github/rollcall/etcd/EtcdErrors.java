@@ -6,6 +6,7 @@ import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.CertificateProblems;
+import io.github.rollcall.tool.internal.Diagnosis;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -131,7 +132,7 @@ final class EtcdErrors {
         String words = call == null ? words(status) : call.getMessage();
         String etcd = "etcd at " + (call == null ? names : call.endpoint);
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && !isEtcds(words)) {
-            return new RollcallException(ExitCode.UNAVAILABLE, etcd + LATE + Durations.format(timeout), problem);
+            return Diagnosis.noConnection(etcd + LATE + Durations.format(timeout), problem);
         }
         if (EtcdRefusal.in(words).isPresent()) {
             return new RollcallException(ExitCode.REFUSED, etcd + " returned an error: " + words, problem);
@@ -143,7 +144,7 @@ final class EtcdErrors {
                     default -> words.equals(NOT_ETCD);
                 };
         return isTransport
-                ? new RollcallException(ExitCode.UNAVAILABLE, etcd + " cannot be reached: " + words, problem)
+                ? Diagnosis.noConnection(etcd + " cannot be reached: " + words, problem)
                 : new RollcallException(exit(status.getCode()), etcd + " returned an error: " + words, problem);
     }
 

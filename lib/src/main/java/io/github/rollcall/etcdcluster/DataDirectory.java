@@ -51,8 +51,11 @@ record DataDirectory(
         Path wal = walDir == null ? dataDir.resolve("member/wal") : walDir;
         for (Path dir : List.of(dataDir, wal)) {
             if (Files.isSymbolicLink(dir) && !Files.exists(dir)) {
-                String sentence = dir + " is a broken symbolic link; check that the disk is mounted";
-                throw new RollcallException(ExitCode.CONFIG, sentence, new NoSuchElementException());
+                throw RollcallException.withRemedy(
+                        ExitCode.CONFIG,
+                        dir + " is a broken symbolic link",
+                        "check that the disk is mounted",
+                        new NoSuchElementException());
             }
         }
         try {
@@ -101,10 +104,10 @@ record DataDirectory(
                 existing = existing.getParent();
             }
             if (!Files.isWritable(existing)) {
-                throw new RollcallException(
+                throw RollcallException.withRemedy(
                         ExitCode.CONFIG,
-                        existing + " is not writable, so etcd could not store its data; check its owner and the"
-                                + " unit's ReadWritePaths=. This node was not added",
+                        existing + " is not writable, so etcd could not store its data",
+                        "check its owner and the unit's ReadWritePaths=. This node was not added",
                         new NoSuchElementException());
             }
         }

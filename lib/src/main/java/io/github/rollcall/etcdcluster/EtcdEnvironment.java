@@ -65,10 +65,11 @@ public record EtcdEnvironment(List<String> lines) {
 
     static void checkPrintable(String line) {
         if (!line.matches("[A-Z_]+=[A-Za-z0-9_.:/,=@%+\\[\\]-]+")) {
-            throw new RollcallException(
+            throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
-                    line + " cannot be written without quotes"
-                            + (line.contains("TOKEN=") ? "; set another with --token, the same on every node" : ""));
+                    line + " cannot be written without quotes",
+                    line.contains("TOKEN=") ? "set another with --token, the same on every node" : "",
+                    null);
         }
     }
 

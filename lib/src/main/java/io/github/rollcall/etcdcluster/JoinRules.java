@@ -57,9 +57,10 @@ final class JoinRules {
                 .toList();
         if (!urls.isEmpty() && urls.stream().noneMatch(url -> url.startsWith(scheme))) {
             String theirs = URI.create(urls.get(0)).getScheme();
-            return new Refuse("the members' peer URLs use " + theirs + ", but this node's would be " + view.peerUrl()
-                    + "; use --peer-scheme " + theirs + " on every node. To change the scheme of the cluster, follow "
-                    + Runbooks.TLS);
+            return Refuse.withRemedy(
+                    "the members' peer URLs use " + theirs + ", but this node's would be " + view.peerUrl(),
+                    "use --peer-scheme " + theirs + " on every node. To change the scheme of the cluster, follow "
+                            + Runbooks.TLS);
         }
         return me == null ? notListed() : replace(me);
     }
@@ -73,8 +74,10 @@ final class JoinRules {
                 "the cluster lists this node at " + me.peerUrls().get(0) + ", but that member's data is missing";
         if (me.hasStarted() && !me.name().equals(view.id())) {
             // The member was not started with this tool's parameters, so its data may be in another directory.
-            return new Refuse(reason + "; set --data-dir to the directory that etcd uses. If the disk is lost, follow "
-                    + Runbooks.EXISTING_DATA);
+            return Refuse.withRemedy(
+                    reason,
+                    "set --data-dir to the directory that etcd uses. If the disk is lost, follow "
+                            + Runbooks.EXISTING_DATA);
         }
         if (!view.canSpare(cluster, me)) {
             return new Wait(reason + "; it cannot be replaced because the remaining members would not have a quorum;"

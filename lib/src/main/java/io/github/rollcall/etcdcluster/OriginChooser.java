@@ -96,7 +96,7 @@ final class OriginChooser {
             } catch (RollcallException failure) {
                 current = new Origin.Blocked(
                         "cannot list or restore the backups (see its log)",
-                        Decision.halt(failure.exit(), "no cluster is founded: " + failure.getMessage()));
+                        Decision.halt("no cluster is founded", failure));
             }
             validUntil = nanoTime.getAsLong() + FRESH.toNanos();
         }
@@ -237,8 +237,8 @@ final class OriginChooser {
     private static Origin missing(BackupStore backups, RestoreChoice.Named named) {
         return new Origin.Blocked(
                 "cannot find the backup that --restore names",
-                new Decision.Refuse(
-                        "--restore " + named.key() + ": there is no such backup in " + backups.url()
-                                + "; use latest, never, a key that --list-backups prints, or the key of a snapshot in that bucket"));
+                Decision.Refuse.withRemedy(
+                        "--restore " + named.key() + ": there is no such backup in " + backups.url(),
+                        "use latest, never, a key that --list-backups prints, or the key of a snapshot in that bucket"));
     }
 }

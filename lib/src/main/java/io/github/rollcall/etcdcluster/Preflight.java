@@ -131,8 +131,11 @@ final class Preflight {
     private void checkSupported() {
         Optional<EtcdVersion> version = installedVersion();
         if (version.isPresent() && version.get().isBefore(EtcdVersion.OLDEST_SUPPORTED)) {
-            throw refusal("the etcd on the PATH is " + version.get()
-                    + "; install etcd 3.4 or later, also in the user data or the image");
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    "the etcd on the PATH is " + version.get(),
+                    "install etcd 3.4 or later, also in the user data or the image",
+                    null);
         }
     }
 
@@ -201,10 +204,14 @@ final class Preflight {
     }
 
     private static RollcallException mismatch(EtcdVersion installed, EtcdVersion oldest, String consequence) {
-        return refusal("the etcd on the PATH is " + installed + ", and the cluster has a member with etcd "
-                + oldest.seriesName() + ": " + consequence + "; install etcd " + oldest.seriesName() + ", or "
-                + oldest.nextSeries().seriesName() + " to upgrade, also in the user data or the image; see "
-                + Runbooks.UPGRADE);
+        return RollcallException.withRemedy(
+                ExitCode.CONFIG,
+                "the etcd on the PATH is " + installed + ", and the cluster has a member with etcd "
+                        + oldest.seriesName() + ": " + consequence,
+                "install etcd " + oldest.seriesName() + ", or "
+                        + oldest.nextSeries().seriesName() + " to upgrade, also in the user data or the image; see "
+                        + Runbooks.UPGRADE,
+                null);
     }
 
     private static RollcallException refusal(String sentence) {

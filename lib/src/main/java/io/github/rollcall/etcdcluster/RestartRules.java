@@ -130,8 +130,9 @@ final class RestartRules {
     private Decision moved(EtcdMember me) {
         String urls = String.join(",", me.peerUrls());
         if (view.answers(me) && !view.isMemberAt(view.peerUrl(), data.clusterId())) {
-            return new Refuse("this member is running at " + urls + ", not at " + view.peerUrl()
-                    + "; set --peer-port and --peer-scheme to the values that its etcd uses");
+            return Refuse.withRemedy(
+                    "this member is running at " + urls + ", not at " + view.peerUrl(),
+                    "set --peer-port and --peer-scheme to the values that its etcd uses");
         }
         String move = "the cluster lists this member at " + urls + ", but it is now at " + view.peerUrl();
         if (ownClusterHasQuorum()) {
@@ -142,10 +143,11 @@ final class RestartRules {
     }
 
     private Decision foreign(ProbeResult serving) {
-        return new Refuse("the data directory belongs to cluster " + Long.toHexString(data.clusterId()) + ", but "
-                + serving.who() + " is a member of cluster " + Long.toHexString(serving.clusterId())
-                + "; determine which cluster is correct. If the data on this node is obsolete, follow "
-                + Runbooks.NEW_MEMBER);
+        return Refuse.withRemedy(
+                "the data directory belongs to cluster " + Long.toHexString(data.clusterId()) + ", but " + serving.who()
+                        + " is a member of cluster " + Long.toHexString(serving.clusterId()),
+                "determine which cluster is correct. If the data on this node is obsolete, follow "
+                        + Runbooks.NEW_MEMBER);
     }
 
     private String belongsToAnother() {

@@ -9,6 +9,7 @@ import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -145,9 +146,10 @@ public final class ScalingGroupReader {
             found = current.equals(name) ? found : scaling.group(current);
             name = current;
         }
-        return found.orElseThrow(() -> new RollcallException(
+        return found.orElseThrow(() -> Diagnosis.withRemedyAfterColon(
                 ExitCode.CONFIG,
-                "there is no Auto Scaling group '" + name + "' in this region: check --asg",
+                "there is no Auto Scaling group '" + name + "' in this region",
+                "check --asg",
                 new NoSuchElementException()));
     }
 
@@ -160,10 +162,11 @@ public final class ScalingGroupReader {
         // A group knows an instance some time after it has been launched.
         return scaling.membership(instanceId)
                 .map(AutoScalingReader.Membership::group)
-                .orElseThrow(() -> new RollcallException(
+                .orElseThrow(() -> RollcallException.withRemedy(
                         ExitCode.TEMPORARY,
-                        "the instance " + instanceId
-                                + " is not in an Auto Scaling group yet; use --asg to name a group"));
+                        "the instance " + instanceId + " is not in an Auto Scaling group yet",
+                        "use --asg to name a group",
+                        null));
     }
 
     /** The group, with what EC2 knows of members that are none of its instances. */

@@ -46,9 +46,11 @@ final class StartRules {
         }
         if (me != null && me.hasStarted() && !view.options().isDataDirGiven()) {
             // Treating this as a lost disk would remove a healthy member.
-            return Optional.of(new Decision.Refuse("the cluster lists this node as a started member, but "
-                    + ClusterOptions.DEFAULT_DATA_DIR + " has no data, and neither --data-dir nor ETCD_DATA_DIR is"
-                    + " given; specify the data directory that etcd uses"));
+            return Optional.of(Decision.Refuse.withRemedy(
+                    "the cluster lists this node as a started member, but "
+                            + ClusterOptions.DEFAULT_DATA_DIR
+                            + " has no data, and neither --data-dir nor ETCD_DATA_DIR is given",
+                    "specify the data directory that etcd uses"));
         }
         return Optional.empty();
     }

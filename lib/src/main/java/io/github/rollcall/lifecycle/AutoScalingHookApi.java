@@ -9,6 +9,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.lifecycle.internal.HookErrors;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -88,8 +89,8 @@ final class AutoScalingHookApi implements HookApi {
                 hooks.stream().map(LifecycleHook::lifecycleHookName).toList();
         throw HookErrors.wrongHook(
                 "the Auto Scaling group '" + groupName + "' has no lifecycle hook '" + hook.name() + "'"
-                        + (names.isEmpty() ? "" : " (it has " + String.join(", ", names) + ")") + "; check "
-                        + hook.kind().option,
+                        + (names.isEmpty() ? "" : " (it has " + String.join(", ", names) + ")"),
+                "check " + hook.kind().option,
                 hasOtherHook);
     }
 
@@ -178,8 +179,7 @@ final class AutoScalingHookApi implements HookApi {
             return AwsErrors.translate(request);
         } catch (RollcallException e) {
             if (AwsErrors.isDenied(e)) {
-                throw new RollcallException(
-                        e.exit(), "autoscaling:" + action + " is not allowed: " + e.getMessage(), e.getCause());
+                throw Diagnosis.prefixed("autoscaling:" + action + " is not allowed", e);
             }
             if (AwsErrors.code(e).equals("ResourceContention")) {
                 throw new RollcallException(ExitCode.TEMPORARY, String.valueOf(e.getMessage()), e.getCause());

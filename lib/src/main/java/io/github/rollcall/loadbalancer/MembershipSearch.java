@@ -7,6 +7,7 @@ import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -268,8 +269,7 @@ public final class MembershipSearch {
             if (AwsErrors.isNotFound(e)) {
                 return List.of();
             }
-            throw new RollcallException(
-                    e.exit(), "target group " + group.targetGroupName() + ": " + e.getMessage(), e.getCause());
+            throw Diagnosis.prefixed("target group " + group.targetGroupName(), e);
         }
     }
 
@@ -298,9 +298,11 @@ public final class MembershipSearch {
                         .distinct()
                         .count()
                 > 1) {
-            throw new RollcallException(
+            throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
-                    "target groups in several VPCs have this address; name the right ones with --target-group");
+                    "target groups in several VPCs have this address",
+                    "name the right ones with --target-group",
+                    null);
         } else if (groupFailures.isEmpty()) {
             inUnknownVpc.forEach(match -> report(match, found));
         }

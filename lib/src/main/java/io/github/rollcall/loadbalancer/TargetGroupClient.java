@@ -163,10 +163,11 @@ public final class TargetGroupClient extends TargetGroupDetails implements LoadB
         }
         String address = ofIpv6 ? instance.ipv6() : instance.privateIp();
         if (address == null || ofIpv6 != address.indexOf(':') >= 0) {
-            throw new RollcallException(
+            throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
                     "the target group needs an " + (ofIpv6 ? "IPv6" : "IPv4")
-                            + " address, and this instance's address is unknown; specify --private-ip",
+                            + " address, and this instance's address is unknown",
+                    "specify --private-ip",
                     instance.privateIp() == null && instance.ipv6() == null ? null : new UnsuitableGroup());
         }
         return new Member(address, port);

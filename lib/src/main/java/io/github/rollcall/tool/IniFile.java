@@ -79,7 +79,11 @@ public final class IniFile {
         public String raw() {
             List<String> filled = lines.stream().filter(text -> !text.isEmpty()).toList();
             if (filled.size() > 1) {
-                throw invalid("continues on the next line, because that line is indented; remove the indentation");
+                throw RollcallException.withRemedy(
+                        ExitCode.DATA,
+                        location() + " continues on the next line, because that line is indented",
+                        "remove the indentation",
+                        null);
             }
             return filled.isEmpty() ? "" : filled.get(0);
         }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
 
@@ -115,6 +116,6 @@ public record Permission(String action, String resource) {
                 || AwsErrors.code(e).matches("UnauthorizedOperation|KMS\\.AccessDenied.*")
                 || (e.exit() == ExitCode.REFUSED
                         && AwsErrors.code(e).isEmpty()
-                        && e.problem().startsWith("refused by AWS"));
+                        && e.getCause() instanceof AwsServiceException);
     }
 }

@@ -2,22 +2,14 @@ package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
+import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds the remedy for an error of the real run's code. An error without a known remedy gets none, because a guess misleads. */
 @NullMarked
 public final class Remedies {
-    /** Many messages end with an instruction, which starts with one of these verbs. */
-    private static final Pattern INSTRUCTION =
-            Pattern.compile("[;:] (?=(add|allow|check|choose|correct|create|delete|determine|give"
-                    + "|install|make|move|name|pass|remove|run|set|specify|start|stop|take|use) )");
-
-    private static final Pattern NO_CONNECTION =
-            Pattern.compile("cannot be reached|unreachable|did not respond|no result within");
-
     private Remedies() {}
 
     /** Runs a lookup, and gives its error this remedy unless the error names one. */
@@ -35,20 +27,16 @@ public final class Remedies {
             return error;
         }
         String message = error.problem();
-        Matcher instruction = INSTRUCTION.matcher(message);
-        return instruction.find()
-                ? RollcallException.withRemedy(
-                        error.exit(),
-                        message.substring(0, instruction.start()),
-                        message.substring(instruction.end()),
-                        error.getCause())
-                : RollcallException.withRemedy(error.exit(), message, fallback, error.getCause());
+        Optional<String> recorded = Diagnosis.remedy(error);
+        String problem = recorded.map(
+                        remedy -> message.substring(0, message.length() - remedy.length() - "; ".length()))
+                .orElse(message);
+        return RollcallException.withRemedy(error.exit(), problem, recorded.orElse(fallback), error.getCause());
     }
 
     /** Returns the remedy that follows from the kind of failure alone, or an empty string. */
     static String general(RollcallException error) {
-        if (error.exit() == ExitCode.UNAVAILABLE
-                && NO_CONNECTION.matcher(error.problem()).find()) {
+        if (error.exit() == ExitCode.UNAVAILABLE && Diagnosis.isNoConnection(error)) {
             return "check the address, the route and the security groups";
         }
         if (error.exit() == ExitCode.REFUSED) {

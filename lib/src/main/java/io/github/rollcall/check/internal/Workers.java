@@ -6,6 +6,7 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.MissingDependency;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -82,8 +83,7 @@ final class Workers implements AutoCloseable {
             return task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | InterruptedException e) {
             task.cancel(true);
-            throw new ExecutionException(
-                    new RollcallException(ExitCode.UNAVAILABLE, "no result within " + Durations.format(limit)));
+            throw new ExecutionException(Diagnosis.noConnection("no result within " + Durations.format(limit), null));
         }
     }
 

@@ -21,6 +21,7 @@ import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -290,10 +291,11 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     }
 
     private RollcallException damaged(Backup backup, String fault) {
-        return new RollcallException(
+        return RollcallException.withRemedy(
                 ExitCode.DATA,
-                "the backup " + url(backup) + " is damaged: " + fault
-                        + "; choose another one from --list-backups and pass its key to --restore");
+                "the backup " + url(backup) + " is damaged: " + fault,
+                "choose another one from --list-backups and pass its key to --restore",
+                null);
     }
 
     private String url(Backup backup) {
@@ -309,7 +311,7 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     }
 
     private static RollcallException failure(String purpose, RollcallException e) {
-        return new RollcallException(e.exit(), "cannot " + purpose + ": " + e.getMessage(), e.getCause());
+        return Diagnosis.prefixed("cannot " + purpose, e);
     }
 
     private static void discard(Path file) {

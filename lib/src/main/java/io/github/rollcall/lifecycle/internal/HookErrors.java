@@ -28,7 +28,12 @@ public final class HookErrors {
      * @param hasOtherHook whether the group has another hook for the required transition
      */
     public static RollcallException wrongHook(String message, boolean hasOtherHook) {
-        return new RollcallException(ExitCode.CONFIG, message, new WrongHook(hasOtherHook));
+        return wrongHook(message, "", hasOtherHook);
+    }
+
+    /** Returns the same error with a remedy. */
+    public static RollcallException wrongHook(String problem, String remedy, boolean hasOtherHook) {
+        return RollcallException.withRemedy(ExitCode.CONFIG, problem, remedy, new WrongHook(hasOtherHook));
     }
 
     /** Returns true for the errors of {@link #wrongHook}. */

@@ -3,6 +3,7 @@ package io.github.rollcall.aws.internal.credentials;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
+import io.github.rollcall.tool.internal.Diagnosis;
 import io.github.rollcall.tool.internal.HttpCall;
 import io.github.rollcall.tool.internal.HttpReply;
 import io.github.rollcall.tool.internal.HttpUrls;
@@ -53,7 +54,8 @@ final class ContainerEndpoint {
         } catch (ResponseTooLargeException e) {
             throw failure(ExitCode.UNAVAILABLE, "returned a malformed response");
         } catch (IOException e) {
-            throw failure(ExitCode.UNAVAILABLE, "is unreachable: " + RollcallException.reason(e));
+            throw Diagnosis.noConnection(
+                    failure(ExitCode.UNAVAILABLE, "is unreachable: " + RollcallException.reason(e)));
         }
     }
 

@@ -74,7 +74,11 @@ final class CredentialProcess {
         }
         int exit = process.waitFor();
         if (exit != 0) {
-            throw failure(ExitCode.REFUSED, "exited with " + exit + "; run it in a shell to see its error");
+            throw RollcallException.withRemedy(
+                    ExitCode.REFUSED,
+                    failure(ExitCode.REFUSED, "exited with " + exit).problem(),
+                    "run it in a shell to see its error",
+                    null);
         }
         return ExpiringCredentials.parse(
                 TextFiles.decode(output), problem -> failure(ExitCode.REFUSED, "printed " + problem));

@@ -100,20 +100,31 @@ final class S3Errors {
             return new RollcallException(
                     ExitCode.TEMPORARY, "a conflicting request is in progress (OperationAborted)", response);
         }
-        String message =
-                switch (code) {
-                    case "InvalidObjectState" ->
-                        "the object is archived (InvalidObjectState); make it readable with 'aws s3api restore-object',"
-                                + " and remove the rule that archives it";
-                    case "NoSuchBucket" -> "the bucket does not exist (NoSuchBucket); check its name";
-                    case "NotImplemented" ->
+        return switch (code) {
+            case "InvalidObjectState" ->
+                misconfigured(
+                        "the object is archived (InvalidObjectState)",
+                        "make it readable with 'aws s3api restore-object', and remove the rule that archives it",
+                        response);
+            case "NoSuchBucket" ->
+                misconfigured("the bucket does not exist (NoSuchBucket)", "check its name", response);
+            case "NotImplemented" ->
+                misconfigured(
                         "the store does not support this request: "
-                                + response.awsErrorDetails().errorMessage() + " (NotImplemented)";
-                    case "KMS.NotFoundException" ->
-                        general.getMessage() + "; check that the KMS key exists in the region of the bucket";
-                    default -> null;
-                };
-        return message == null ? general : new RollcallException(ExitCode.CONFIG, message, response);
+                                + response.awsErrorDetails().errorMessage() + " (NotImplemented)",
+                        "",
+                        response);
+            case "KMS.NotFoundException" ->
+                misconfigured(
+                        String.valueOf(general.getMessage()),
+                        "check that the KMS key exists in the region of the bucket",
+                        response);
+            default -> general;
+        };
+    }
+
+    private static RollcallException misconfigured(String problem, String remedy, AwsServiceException response) {
+        return RollcallException.withRemedy(ExitCode.CONFIG, problem, remedy, response);
     }
 
     private static Stream<Throwable> causes(Throwable failure) {

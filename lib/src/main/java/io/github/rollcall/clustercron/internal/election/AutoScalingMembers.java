@@ -45,13 +45,14 @@ public final class AutoScalingMembers {
                 .group(name)
                 .filter(found -> name.equals(found.autoScalingGroupName()))
                 .filter(found -> name.equals(nameOrArn) || nameOrArn.equals(found.autoScalingGroupARN()))
-                .orElseThrow(() -> new RollcallException(
+                .orElseThrow(() -> RollcallException.withRemedy(
                         ExitCode.CONFIG,
                         "not found: there is no Auto Scaling group " + Printable.quote(nameOrArn) + " in "
-                                + aws.region()
-                                + (name.equals(nameOrArn)
-                                        ? "; check the name and the region"
-                                        : "; check the ARN and --region, or use the name of the group")));
+                                + aws.region(),
+                        name.equals(nameOrArn)
+                                ? "check the name and the region"
+                                : "check the ARN and --region, or use the name of the group",
+                        null));
         return group.instances().stream()
                 .map(instance ->
                         member(instance.instanceId(), instance.lifecycleStateAsString(), instance.healthStatus()))

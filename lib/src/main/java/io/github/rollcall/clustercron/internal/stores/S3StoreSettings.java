@@ -36,11 +36,13 @@ public record S3StoreSettings(StoreLayout layout, Encryption encryption, PrefixG
 
     /** Returns the error for {@code --no-overlap} with this store. */
     public RollcallException noLocks() {
-        return new RollcallException(
+        return RollcallException.withRemedy(
                 ExitCode.USAGE,
                 "--no-overlap cannot be used with " + layout + ", because S3 has no leases that release the lock of a"
-                        + " dead node; use --store etcd for a new job; an existing job can run twice in another store, so follow"
-                        + " docs/clustercron.md#changing-the-store");
+                        + " dead node",
+                "use --store etcd for a new job; an existing job can run twice in another store, so follow"
+                        + " docs/clustercron.md#changing-the-store",
+                null);
     }
 
     S3Bucket bucket(AwsClients aws) {

@@ -6,6 +6,7 @@ import io.github.rollcall.aws.internal.s3.S3Bucket;
 import io.github.rollcall.clustercron.internal.jobs.StoredJson;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,8 +128,7 @@ final class StoreObjects {
         try {
             return call.get();
         } catch (RollcallException e) {
-            throw new RollcallException(
-                    e.exit(), "cannot " + verb + " " + location.url(key) + ": " + e.getMessage(), e.getCause());
+            throw Diagnosis.prefixed("cannot " + verb + " " + location.url(key), e);
         }
     }
 }

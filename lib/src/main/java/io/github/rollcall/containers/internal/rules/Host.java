@@ -13,5 +13,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Host(Optional<String> instanceId, Optional<String> address, Set<String> primaryAddresses) {
-    public static final String NO_ADDRESS = "the address of this host is unknown; set it with --host-ip";
+    public static final String NO_ADDRESS = Host.UNKNOWN_ADDRESS + "; " + Host.SET_ADDRESS;
+
+    static final String UNKNOWN_ADDRESS = "the address of this host is unknown";
+    static final String SET_ADDRESS = "set it with --host-ip";
 }

@@ -41,7 +41,8 @@ public final class HostLookup {
                 .toList();
         Optional<String> address = given.or(() -> primary.stream().findFirst());
         if (address.isEmpty() && discovery.publishesHostInDns()) {
-            throw new RollcallException(ExitCode.CONFIG, "--dns: " + Host.NO_ADDRESS);
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG, "--dns: " + Host.UNKNOWN_ADDRESS, Host.SET_ADDRESS, null);
         }
         return new Host(discovery.announcePath().map(unused -> identity.id()), address, Set.copyOf(primary));
     }

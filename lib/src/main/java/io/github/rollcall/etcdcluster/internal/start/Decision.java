@@ -183,8 +183,20 @@ public sealed interface Decision {
         }
     }
 
-    /** Do nothing until the operator has corrected the problem. */
-    record Refuse(String reason, int exit) implements Halt {
+    /**
+     * Do nothing until the operator has corrected the problem.
+     *
+     * @param remedy is empty if the problem's text includes it
+     */
+    record Refuse(String problem, String remedy, int exit) implements Halt {
+        public static Refuse withRemedy(String problem, String remedy) {
+            return new Refuse(problem, remedy, ExitCode.CONFIG);
+        }
+
+        public Refuse(String reason, int exit) {
+            this(reason, "", exit);
+        }
+
         public Refuse(String reason) {
             this(reason, ExitCode.CONFIG);
         }
@@ -195,9 +207,21 @@ public sealed interface Decision {
         }
 
         @Override
-        public RollcallException failure() {
-            return new RollcallException(exit, reason);
+        public String reason() {
+            return String.valueOf(failure().getMessage());
         }
+
+        @Override
+        public RollcallException failure() {
+            return RollcallException.withRemedy(exit, problem, remedy, null);
+        }
+    }
+
+    /** Returns a wait after a transient failure, and otherwise a refusal with the failure's remedy. */
+    static Halt halt(String subject, RollcallException failure) {
+        return failure.isTransient()
+                ? new Wait(subject + ": " + failure.getMessage(), failure.exit())
+                : new Refuse(subject + ": " + failure.problem(), failure.remedy(), failure.exit());
     }
 
     /** Returns a wait if the exit code is that of a transient failure, and a refusal otherwise. */

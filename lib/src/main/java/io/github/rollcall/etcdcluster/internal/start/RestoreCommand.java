@@ -57,10 +57,12 @@ public record RestoreCommand(String program, EtcdVersion version) {
         EtcdVersion.find(backup.etcdVersion())
                 .filter(writer -> version.isBefore(writer.series()))
                 .ifPresent(writer -> {
-                    throw new RollcallException(
+                    throw RollcallException.withRemedy(
                             ExitCode.CONFIG,
-                            "backup %s was taken from etcd %s, but this host has %s %s; install etcd %s"
-                                    .formatted(backup.key(), writer, program, version, writer.seriesName()));
+                            "backup %s was taken from etcd %s, but this host has %s %s"
+                                    .formatted(backup.key(), writer, program, version),
+                            "install etcd " + writer.seriesName(),
+                            null);
                 });
     }
 

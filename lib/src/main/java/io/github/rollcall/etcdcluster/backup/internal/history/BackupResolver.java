@@ -47,7 +47,7 @@ public final class BackupResolver {
     private static final String PASS_KEY =
             "pass its key instead of latest. For a restore, every node needs the same --restore KEY, which must be removed when the cluster is healthy; see "
                     + Runbooks.TOTAL_LOSS;
-    private static final String CHOOSE = "; choose a backup from --list-backups, and " + PASS_KEY;
+    private static final String CHOOSE = "choose a backup from --list-backups, and " + PASS_KEY;
 
     private final Histories histories;
     private final Lineage lineage;
@@ -199,14 +199,16 @@ public final class BackupResolver {
         String problem = store.url() + " has no backup of this group, but " + history.describe()
                 + ", and that group still exists";
         if (state == GroupState.EMPTY) {
-            throw refusal(problem
-                    + " with no instances; delete that group if it is retired, and latest restores its data. Otherwise"
-                    + " choose a backup from --list-backups, and " + PASS_KEY);
+            throw refusal(
+                    problem + " with no instances",
+                    "delete that group if it is retired, and latest restores its data. Otherwise"
+                            + " choose a backup from --list-backups, and " + PASS_KEY);
         }
-        throw refusal(problem
-                + "; use one prefix per group. To take over that data, stop that cluster, choose its last backup from"
-                + " --list-backups, and " + PASS_KEY
-                + history.newest().map(this::howToCopy).orElse(""));
+        throw refusal(
+                problem,
+                "use one prefix per group. To take over that data, stop that cluster, choose its last backup from"
+                        + " --list-backups, and " + PASS_KEY
+                        + history.newest().map(this::howToCopy).orElse(""));
     }
 
     /** Returns true if a history has data that the chosen one may lack. A history without backups has the data that it restored. */
@@ -225,22 +227,28 @@ public final class BackupResolver {
         Optional<Backup> newest = history.newest();
         if (newest.isPresent()) {
             if (LegacyBackups.isFromTheFuture(history, now)) {
-                throw refusal("the newest backup, " + newest.get().describe()
-                        + ", is dated in the future; check the clocks" + CHOOSE);
+                throw refusal(
+                        "the newest backup, " + newest.get().describe() + ", is dated in the future",
+                        "check the clocks; " + CHOOSE);
             }
             return newest.get();
         }
         if (!history.suspects().isEmpty()) {
-            throw refusal("the newest cluster was backed up only from a member with a CORRUPT alarm: "
-                    + history.suspects().get(history.suspects().size() - 1).describe() + CHOOSE);
+            throw refusal(
+                    "the newest cluster was backed up only from a member with a CORRUPT alarm: "
+                            + history.suspects()
+                                    .get(history.suspects().size() - 1)
+                                    .describe(),
+                    CHOOSE);
         }
         if (history.restore().isEmpty()) {
             throw ambiguous(List.of(history));
         }
         return parentOf(history)
-                .orElseThrow(
-                        () -> refusal("the newest cluster has no backup, and the backup that it was restored from, "
-                                + history.provenance().restoredFrom() + ", no longer exists" + CHOOSE));
+                .orElseThrow(() -> refusal(
+                        "the newest cluster has no backup, and the backup that it was restored from, "
+                                + history.provenance().restoredFrom() + ", no longer exists",
+                        CHOOSE));
     }
 
     private Optional<History> newest(Predicate<History> condition) {
@@ -252,12 +260,14 @@ public final class BackupResolver {
     }
 
     private RollcallException ambiguous(List<History> candidates, String explanation) {
-        return refusal("cannot tell which backup in " + store.url() + " is this group's newest: "
-                + candidates.stream().map(History::describe).collect(Collectors.joining(", and ")) + explanation
-                + CHOOSE);
+        return refusal(
+                "cannot tell which backup in " + store.url() + " is this group's newest: "
+                        + candidates.stream().map(History::describe).collect(Collectors.joining(", and "))
+                        + explanation,
+                CHOOSE);
     }
 
-    private static RollcallException refusal(String message) {
-        return new RollcallException(ExitCode.CONFIG, message);
+    private static RollcallException refusal(String problem, String remedy) {
+        return RollcallException.withRemedy(ExitCode.CONFIG, problem, remedy, null);
     }
 }
