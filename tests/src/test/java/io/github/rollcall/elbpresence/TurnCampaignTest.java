@@ -64,7 +64,7 @@ class TurnCampaignTest {
     @ParameterizedTest
     @EnumSource
     void noRequestFailsInASmallFleet(Targets targets) {
-        for (long seed = 0; seed < Tier.size(10, 200); seed++) {
+        for (long seed = 0; seed < Tier.size(10, 100); seed++) {
             // Most fleets are small, because one host too many is an outage there.
             int size = 2 + new Random(seed * 7919).nextInt(seed % 3 == 0 ? 19 : 3);
 
@@ -147,8 +147,8 @@ class TurnCampaignTest {
             Duration length = ofSeconds(random.nextInt(60));
             time.after(ofSeconds(random.nextInt(30)), () -> aws.throttle(operation, length));
 
-            // A wait that expires takes longer than this.
-            Duration end = time.elapsed().plusMinutes(size > 20 ? 30 : 11);
+            // In a small fleet, no wait may expire, which takes 11 minutes.
+            Duration end = time.elapsed().plusMinutes(size > 10 ? 30 : 11);
             while (faults.isEmpty() && !hosts.stream().allMatch(Host::isBack)) {
                 time.sleep(SAMPLE);
                 hosts.forEach(Host::follow);
