@@ -55,6 +55,6 @@ public record OtherLaunchHooks(AwsClients aws, InstanceIdentity instance, Option
                 "a new instance of the group " + group.get() + " is registered without waiting for the launch hook"
                         + (others.size() == 1 ? " " : "s ") + String.join(", ", others),
                 "if a hook installs your application, start elb-presence only afterwards; see"
-                        + " docs/elb-presence.md#codedeploy-and-other-deployment-tools");
+                        + " docs/elb-presence-runbook.md#codedeploy-and-other-deployment-tools");
     }
 }
