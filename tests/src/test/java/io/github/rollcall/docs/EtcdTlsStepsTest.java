@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows "Turning on TLS in a running cluster" in {@code docs/etcd-aws-cluster.md} on real members, and then replaces a node. */
+/** Follows "Turning on TLS in a running cluster" in {@code docs/etcd-aws-cluster-runbook.md} on real members, and then replaces a node. */
 @Order(3)
 class EtcdTlsStepsTest {
     /** The contents of each node's file in {@code /etc/default}. */
@@ -42,7 +42,7 @@ class EtcdTlsStepsTest {
     }
 
     private void follow(int size) throws IOException {
-        section = Page.named("etcd-aws-cluster.md")
+        section = Page.named("etcd-aws-cluster-runbook.md")
                 .text()
                 .split("# Turning on TLS in a running cluster\n", 2)[1]
                 .split("\n#", 2)[0];

@@ -31,7 +31,7 @@ class GeneratedTablesTest {
             "(<!-- (?:([\\w ,-]+) )?(options|exit codes) of (\\w+)(?: (\\w+))? -->\\n)(.*?)(<!-- end -->)",
             Pattern.DOTALL);
 
-    /** Headings of options that tools share, which stand once for all, in operating.md. */
+    /** Headings of options that tools share, which stand once for all, in operating-reference.md. */
     private static final Set<String> SHARED = Set.of(
             "AWS",
             "etcd",
@@ -106,10 +106,11 @@ class GeneratedTablesTest {
     private static String sharedRow(CommandSpec command) {
         return NAMED.stream()
                 .filter(name -> command.findOption(name) != null)
-                .collect(Collectors.joining(
-                        "`, `",
-                        "| `",
-                        "` and others | See the [shared options](operating.md#options-that-tools-share) |\n"));
+                .collect(
+                        Collectors.joining(
+                                "`, `",
+                                "| `",
+                                "` and others | See the [shared options](operating-reference.md#options-that-tools-share) |\n"));
     }
 
     private static Stream<CommandSpec> allMixins(CommandSpec command) {

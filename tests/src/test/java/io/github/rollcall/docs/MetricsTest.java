@@ -80,7 +80,7 @@ class MetricsTest {
                                 metric.help()))
                 .collect(Collectors.joining(
                         "", "| metric | type | labels | tools | meaning |\n| --- | --- | --- | --- | --- |\n", ""));
-        GeneratedText.hold(ToolRunner.root().resolve("docs/operating.md"), "metrics", table, getClass());
+        GeneratedText.hold(ToolRunner.root().resolve("docs/operating-reference.md"), "metrics", table, getClass());
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("servers")
 class ServerVersionsTest {
-    private static final Path PAGE = ToolRunner.root().resolve("docs/operating.md");
+    private static final Path PAGE = ToolRunner.root().resolve("docs/operating-reference.md");
     private static final String BEGIN = "<!-- servers -->\n";
 
     /** After the empty first cell of a line and the server's name. */

@@ -148,7 +148,7 @@ class StatusServerTest {
         Set<String> fields = new TreeSet<>();
         addFields(json(), fields);
 
-        String page = Files.readString(ToolRunner.root().resolve("docs/operating.md"));
+        String page = Files.readString(ToolRunner.root().resolve("docs/operating-reference.md"));
         String table = page.substring(page.indexOf("## `/status.json`"), page.indexOf("## Metrics"));
         assertThat(Pattern.compile("`(\\w+)(\\[\\])?`").matcher(table).results().map(field -> field.group(1)))
                 .containsAll(fields);
