@@ -47,8 +47,8 @@ class CatalogUpgradeTest {
 
             publish(ToolRunner.root(), site, url);
 
-            assertThat(install(commandOfTheGuide(), catalog)).startsWith("clustercron " + ToolRunner.version() + ",");
-            assertThat(install(commandOfTheGuide(), url + "/releases/" + LAST + "/jbang-catalog.json"))
+            assertThat(install(commandOfTheManual(), catalog)).startsWith("clustercron " + ToolRunner.version() + ",");
+            assertThat(install(commandOfTheManual(), url + "/releases/" + LAST + "/jbang-catalog.json"))
                     .startsWith("clustercron " + LAST + ",");
         }
     }
@@ -57,8 +57,8 @@ class CatalogUpgradeTest {
         new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(site, url);
     }
 
-    private static String commandOfTheGuide() throws IOException {
-        return Files.readString(ToolRunner.root().resolve("docs/guides/upgrade.md"))
+    private static String commandOfTheManual() throws IOException {
+        return Files.readString(ToolRunner.root().resolve("docs/install-reference.md"))
                 .replaceFirst("(?s).*```sh\n(jbang .*?)\n```.*", "$1")
                 .replace("--systemd elb-presence", "TOOL")
                 .replace("elb-presence", "clustercron");

@@ -23,7 +23,7 @@ class GitInstallationTest extends GitScene {
         Path tmp = Files.createDirectory(folder.resolve("tmp"));
         ToolRunner.built();
         Path repository = Servers.linkRepositoryWithout("io/github/rollcall", folder.resolve("repository"));
-        String command = Files.readString(ToolRunner.root().resolve("docs/install.md"))
+        String command = Files.readString(ToolRunner.root().resolve("docs/install-reference.md"))
                 .replaceFirst("(?s).*?\n(\\(dir=\\$\\(mktemp.*?)\n```.*", "$1")
                 .replace("URL", "file://" + fork)
                 .replace("REF", "v9")

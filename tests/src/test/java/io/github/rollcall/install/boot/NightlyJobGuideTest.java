@@ -85,6 +85,6 @@ class NightlyJobGuideTest extends GuideScene {
         moto.ec2.createLaunchTemplateVersion(r -> r.launchTemplateName("web")
                 .launchTemplateData(
                         data -> data.userData(Base64.getEncoder().encodeToString(existing.getBytes(UTF_8)))));
-        guide("../install.md").run(workstation, "multipart/mixed");
+        guide("../install-reference.md").run(workstation, "multipart/mixed");
     }
 }

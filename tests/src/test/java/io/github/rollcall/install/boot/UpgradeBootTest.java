@@ -55,8 +55,6 @@ class UpgradeBootTest extends GuideScene {
         guide.run(workstation, "create-launch-template-version");
         fleet.terminate(List.of(instance.id()));
         assertRuns(fleet.instances().get(0).guest(), ToolRunner.version());
-        // CatalogUpgradeTest runs this block.
-        guide.block("install@CATALOG");
         guide.assertFollowed();
     }
 

@@ -40,7 +40,7 @@ class WebFaultsTest extends WebScene {
         guest.sh("sh /run/rollcall.sh --package needrestart; " + UPDATE_LIBRARY);
         String tool = mainPid(UNIT);
         String nginx = mainPid("nginx");
-        guest.sh(Files.readAllLines(ToolRunner.root().resolve("docs/install.md")).stream()
+        guest.sh(Files.readAllLines(ToolRunner.root().resolve("docs/install-reference.md")).stream()
                 .filter(line -> line.startsWith("echo '$nrconf"))
                 .findFirst()
                 .orElseThrow());

@@ -118,17 +118,17 @@ public final class Images {
                 .env("DOCKER_HOST", docker.host());
     }
 
-    /** Returns the code block of {@code docs/install.md} that starts with this text. */
+    /** Returns the code block of {@code docs/install-reference.md} that starts with this text. */
     static String block(String start) {
         return find("^```\\w+\\n(" + Pattern.quote(start) + "(?s:.*?))\\n```");
     }
 
-    /** Returns the line of {@code docs/install.md} that starts with this text. */
+    /** Returns the line of {@code docs/install-reference.md} that starts with this text. */
     static String line(String start) {
         return find("^(" + Pattern.quote(start) + ".*)");
     }
 
-    /** Returns the code in the text of {@code docs/install.md} that starts with this text. */
+    /** Returns the code in the text of {@code docs/install-reference.md} that starts with this text. */
     static String inline(String start) {
         return find("`(" + Pattern.quote(start) + "[^`]*)`");
     }
@@ -136,10 +136,10 @@ public final class Images {
     private static String find(String pattern) {
         try {
             return Pattern.compile(pattern, Pattern.MULTILINE)
-                    .matcher(Files.readString(ToolRunner.root().resolve("docs/install.md")))
+                    .matcher(Files.readString(ToolRunner.root().resolve("docs/install-reference.md")))
                     .results()
                     .findFirst()
-                    .orElseThrow(() -> new AssertionError("docs/install.md has no " + pattern))
+                    .orElseThrow(() -> new AssertionError("docs/install-reference.md has no " + pattern))
                     .group(1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
