@@ -25,9 +25,13 @@ class UpgradeBootTest extends GuideScene {
     private static final String FILL_RUN = "mount -o remount,size=64m /run;"
             + " fallocate -l $(($(df --output=avail -k /run | tail -1) - 4096))K /run/new.deb";
 
+    /** The changelog has the steps that concern only earlier versions. */
+    private Guide changelog;
+
     @Test
     void theLastReleaseIsUpgradedAndRolledBack() throws Exception {
         open("upgrade.md", "web", guest -> {});
+        changelog = guide("../../CHANGELOG.md");
         Fleet.Instance instance = installTheLastRelease();
         Guest guest = instance.guest();
         String daemon = mainPid(guest);
@@ -56,6 +60,7 @@ class UpgradeBootTest extends GuideScene {
         fleet.terminate(List.of(instance.id()));
         assertRuns(fleet.instances().get(0).guest(), ToolRunner.version());
         guide.assertFollowed();
+        changelog.assertFollowed();
     }
 
     /** Turns the instance into a host that has only the last release's Debian package. */
@@ -82,6 +87,7 @@ class UpgradeBootTest extends GuideScene {
         guest.sh(FILL_RUN + "; ! systemctl daemon-reload");
         assertThat(guide.run(guest, "$dir/new.deb")).contains("warning: systemd did not reload");
         assertThat(guest.sh("dpkg --audit")).isEmpty();
+        changelog.run(guest, "rm -f /run/new.deb");
         guide.run(guest, "dpkg --configure");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
@@ -101,12 +107,13 @@ class UpgradeBootTest extends GuideScene {
         guest.sh(FILL_RUN);
         Run rollback = guest.run("exec 2>&1\n" + guide.block("$dir/old.deb").commands());
         assertThat(rollback.out()).contains("not enough space available on /run");
+        changelog.run(guest, "rm -f /run/new.deb");
         guide.run(guest, "dpkg --configure");
         assertThat(guest.sh("dpkg --audit; dpkg-query -W -f '${Version}' elb-presence"))
                 .isEqualTo(LAST.toString());
     }
 
-    /** Follows the section on 0.7.0. Its steps must also work with the last release. */
+    /** Follows the changelog's section on 0.7.0. Its steps must also work with the last release. */
     private void prepareTheRollback(Guest guest, String dropIn) {
         String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
         guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
@@ -115,8 +122,8 @@ class UpgradeBootTest extends GuideScene {
         assertThat(guest.sh("cat /etc/default/elb-presence-nginx"))
                 .containsOnlyOnce("--soft-drain")
                 .doesNotContain("--take-turns");
-        guide.run(guest, "'s/--soft-drain//'");
-        guide.save(guest, dropIn, dropIns + "/override.conf");
+        changelog.run(guest, "'s/--soft-drain//'");
+        changelog.save(guest, dropIn, dropIns + "/override.conf");
     }
 
     /** Boots the last release's own user data from a publication, as a launch template that was never changed does. */
