@@ -76,7 +76,7 @@ class LbManagerRemediesTest extends LbManagerScene {
         String heading = linkAfter(alertsSection(), "the keys were deleted by mistake");
         Runbook stop = follow(heading, "\n1. ");
         systemctl(stop.next("systemctl"));
-        String status = new Runbook("lbmanager.md", heading).next("systemd-run");
+        String status = new Runbook("lbmanager-runbook.md", heading).next("systemd-run");
         assertThat(membersWithKeys(status)).isEmpty();
         // The operator overlooks two members, which the preview must reveal.
         writeKey(healthy[0]);
@@ -175,11 +175,11 @@ class LbManagerRemediesTest extends LbManagerScene {
 
     /** Waits for the alert, and returns the heading of the section that it names. */
     private String alertsSection() throws IOException {
-        return heading(alerts.awaitRunbook("RollcallRemovalsHeldBack"), "docs/lbmanager\\.md#([\\w-]+)");
+        return heading(alerts.awaitRunbook("RollcallRemovalsHeldBack"), "docs/lbmanager-runbook\\.md#([\\w-]+)");
     }
 
     private static Runbook follow(String heading, String text) throws IOException {
-        return new Runbook("lbmanager.md", linkAfter(heading, text));
+        return new Runbook("lbmanager-runbook.md", linkAfter(heading, text));
     }
 
     /** Returns the heading to which a section's first link after this text leads. */
@@ -203,6 +203,6 @@ class LbManagerRemediesTest extends LbManagerScene {
     }
 
     private static String page() throws IOException {
-        return Files.readString(ToolRunner.root().resolve("docs/lbmanager.md"));
+        return Files.readString(ToolRunner.root().resolve("docs/lbmanager-runbook.md"));
     }
 }

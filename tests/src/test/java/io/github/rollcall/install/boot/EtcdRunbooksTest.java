@@ -152,13 +152,13 @@ class EtcdRunbooksTest extends GuideScene {
     }
 
     private void stopLbManager(Runbook runbook) throws IOException {
-        runbook.says("(lbmanager.md#stopping-all-changes)");
-        onEachNode(new Runbook("lbmanager.md", "Stopping all changes").next("systemctl disable"));
+        runbook.says("(lbmanager-runbook.md#stopping-all-changes)");
+        onEachNode(new Runbook("lbmanager-runbook.md", "Stopping all changes").next("systemctl disable"));
     }
 
     private void resumeLbManager(Runbook runbook) throws IOException {
-        runbook.says("(lbmanager.md#resuming-changes)");
-        Runbook resume = new Runbook("lbmanager.md", "Resuming changes");
+        runbook.says("(lbmanager-runbook.md#resuming-changes)");
+        Runbook resume = new Runbook("lbmanager-runbook.md", "Resuming changes");
         String plan = resume.next("systemd-run");
         nodes.forEach(node -> node.awaitActive("lbmanager-announce@etcd-in-group"));
         first.eventually("the plan is empty", () -> {

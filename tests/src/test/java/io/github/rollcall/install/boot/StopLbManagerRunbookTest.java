@@ -28,14 +28,14 @@ class StopLbManagerRunbookTest extends RunbookScene {
         boot(guest, "lbmanager", "LbManager").sh("systemctl enable --now lbmanager " + ANNOUNCER);
         guest.eventually("the instance is registered", () -> moto.members(web).contains(id));
 
-        Runbook stop = new Runbook("lbmanager.md", "Stopping all changes");
+        Runbook stop = new Runbook("lbmanager-runbook.md", "Stopping all changes");
         guest.sh(stop.next("systemctl disable"));
         guest.powerOff().boot().awaitActive(ANNOUNCER);
         assertThat(guest.run("systemctl is-active lbmanager").out()).isEqualTo("inactive\n");
         guest.sh("systemctl stop " + ANNOUNCER);
         etcd.put("/shop/" + key + "/" + added, "");
 
-        Runbook resume = new Runbook("lbmanager.md", "Resuming changes");
+        Runbook resume = new Runbook("lbmanager-runbook.md", "Resuming changes");
         String plan = resume.next("systemd-run");
         Run review = guest.run(plan);
         assertThat(review.exit()).as("%s", review).isZero();
