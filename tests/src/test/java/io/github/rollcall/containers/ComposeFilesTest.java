@@ -98,10 +98,10 @@ class ComposeFilesTest {
         return containers("health=healthy", "label=rollcall.80.announce", "label=stage=production");
     }
 
-    private static String commandOfTheGuide() throws IOException {
-        String guide = Files.readString(ToolRunner.root().resolve("docs/guides/compose.md"));
-        assertThat(guide).contains(START);
-        return guide.lines()
+    private static String commandOfTheManual() throws IOException {
+        String page = Files.readString(ToolRunner.root().resolve("docs/etcd-presence-reference.md"));
+        assertThat(page).contains(START);
+        return page.lines()
                 .filter(line -> line.startsWith("COMPOSE_FILE="))
                 .findFirst()
                 .orElseThrow();
@@ -112,7 +112,7 @@ class ComposeFilesTest {
     }
 
     @Test
-    void aMissingFileIsRefusedAndTheGuidesCommandDeploys() throws IOException {
+    void aMissingFileIsRefusedAndTheManualsCommandDeploys() throws IOException {
         Path first = release("releases/1, old");
         Files.writeString(
                 first.resolve("live.yaml"), LIVE_YAML.replace("{api:", "{worker: {image: nginx:stable-alpine}, api:"));
@@ -130,7 +130,8 @@ class ComposeFilesTest {
         assertThat(production()).isEqualTo(old);
         assertThat(docker.docker("volume", "ls", "--quiet")).isBlank();
 
-        assertThat(messages(run(release("releases/2"), commandOfTheGuide(), 0))).isEmpty();
+        assertThat(messages(run(release("releases/2"), commandOfTheManual(), 0)))
+                .isEmpty();
         assertThat(production()).hasSize(1).isNotEqualTo(old).isEqualTo(containers("name=shop-api"));
     }
 

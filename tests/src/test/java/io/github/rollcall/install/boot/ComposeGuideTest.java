@@ -56,8 +56,7 @@ class ComposeGuideTest extends GuideScene {
         guide.run(host, "deploy.sh");
         assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
         assertThat(statuses).containsOnly(200);
-        // ComposeFilesTest runs the last block.
-        guide.assertFollowedBefore("COMPOSE_FILE=");
+        guide.assertFollowed();
     }
 
     private void awaitMembers(Guest host, int count) {
