@@ -111,7 +111,7 @@ class SystemdUnitsTest {
     @Test
     void bothUnitsOfElbPresenceMarkAFinalStopAlike() throws IOException {
         assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop").stream()
-                        .map(word -> word.replace(" && systemctl -q is-active %i.service", "")))
+                        .map(word -> word.replaceFirst("state=.* != active ]", "false")))
                 .endsWith(UnitFile.shipped("server-with-presence.service")
                         .words("ExecStop")
                         .toArray(String[]::new));

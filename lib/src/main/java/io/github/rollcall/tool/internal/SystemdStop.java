@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 public final class SystemdStop {
     /** The path of the mark, without the value of {@code $INVOCATION_ID}. */
     public static final String MARK = "/run/rollcall-stop-";
+
+    /** This is shorter than a reload of systemd. */
+    private static final Duration REPEAT = Duration.ofMillis(50);
 
     private final SystemdNotifier notifier;
     private final Optional<Path> mark;
@@ -37,9 +41,22 @@ public final class SystemdStop {
         return mark.filter(Files::exists).isPresent();
     }
 
-    /** Lets the stop last this much longer, even if that exceeds {@code TimeoutStopSec=}. */
-    public void extendTimeout(Duration time) {
-        notifier.tellSystemd("EXTEND_TIMEOUT_USEC=" + time.toMillis() * 1_000);
+    /**
+     * Lets the stop last this much longer, even if that exceeds {@code TimeoutStopSec=}. A reload of systemd discards the extension,
+     * so the request is repeated. After a reload, systemd reads the pending notifications before it acts on a timeout.
+     */
+    public void extendTimeout(Duration time, Timeline timeline) {
+        long start = timeline.nanoTime();
+        BooleanSupplier extend = () -> {
+            long millis = time.minus(timeline.since(start)).toMillis();
+            if (millis > 0) {
+                notifier.tellSystemd("EXTEND_TIMEOUT_USEC=" + millis * 1_000);
+            }
+            return millis > 0;
+        };
+        if (extend.getAsBoolean() && canBeFinal()) {
+            timeline.repeat("stop timeout", REPEAT, extend);
+        }
     }
 
     /** Sets the line that {@code systemctl status} shows. */

@@ -54,15 +54,14 @@ class TakeTurnsBootTest extends BootScene {
 
         /** Returns what elb-presence and systemd have logged for the unit while the commands ran and the unit stopped. */
         String stopBy(String commands) {
-            String cursor = guest.sh("journalctl --sync; journalctl -n 0 --show-cursor | sed -n 's/^-- cursor: //p'");
+            int before = journal().length();
             String process = show(unit, "MainPID");
             guest.sh(commands);
             guest.eventually(
                     unit + " has stopped",
                     () -> !show(unit, "MainPID").equals(process)
                             && !show(unit, "ActiveState").equals("deactivating"));
-            return guest.sh(
-                    "journalctl --sync; journalctl -o cat -u " + unit + " --after-cursor '" + cursor.strip() + "'");
+            return journal().substring(before);
         }
 
         long waits() {
@@ -169,8 +168,13 @@ class TakeTurnsBootTest extends BootScene {
         host.guest.sh("systemctl --no-block restart " + host.service);
         host.guest.eventually("the status names the peer", () -> host.show(host.unit, "StatusText")
                 .matches(WAITING + ".* until .*must keep 1 of 2.*"));
-        assertThat(host.stopBy("sleep 21; systemctl stop " + host.service))
-                .as("a stop replaces a restart that has waited for longer than TimeoutStopSec")
+        host.guest.sh(
+                "sleep 21; touch /run/slow; systemctl daemon-reload; systemctl daemon-reexec; rm /run/slow; sleep 3");
+        assertThat(host.show(host.unit, "ActiveState") + " " + host.show(host.unit, "StatusText"))
+                .as(host.guest::logs)
+                .startsWith("deactivating " + WAITING);
+        assertThat(host.stopBy("systemctl stop " + host.service))
+                .as("a stop replaces the restart")
                 .containsSubsequence("no longer waiting", "deregistered")
                 .doesNotContain("timed out");
 
@@ -205,6 +209,8 @@ class TakeTurnsBootTest extends BootScene {
         String settings = "TARGET_GROUP=" + group + ":" + vpc.forward(guest, 80) + "\nROLLCALL_DRAIN_TIMEOUT=8s\n";
         guest.env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .write("/var/log/journal/.keep", "")
+                // With this delay, a reload always lasts longer than the pause between two notifications.
+                .program("/etc/systemd/system-generators/slow", "#!/bin/sh\n[ ! -e /run/slow ] || sleep 2\n")
                 .write("/etc/systemd/system/" + unit + ".service.d/short.conf", "[Service]\nTimeoutStopSec=20s\n")
                 .write("/etc/default/elb-presence-nginx", settings + "OPTIONS=--take-turns\n")
                 .write(
