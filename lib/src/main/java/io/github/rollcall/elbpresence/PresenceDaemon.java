@@ -88,8 +88,8 @@ final class PresenceDaemon implements Participant {
     int run(List<String> commandLine) {
         if (!commandLine.isEmpty() && !shutdown.isRequested()) {
             // The command can use up the limit on threads. A departure needs one for each target, and one for its
-            // warning.
-            SpareThreads.OF_PROCESS.keep(targets.size() + 1);
+            // warning. A wait for a turn needs one more.
+            SpareThreads.OF_PROCESS.keep(targets.size() + (timing.takeTurns ? 2 : 1));
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
             AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
         }

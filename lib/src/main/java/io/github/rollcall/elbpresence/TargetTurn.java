@@ -3,6 +3,7 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.elbpresence.TurnRule.Hosts;
+import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Seen;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
 import io.github.rollcall.lifecycle.internal.Period;
@@ -28,7 +29,10 @@ final class TargetTurn {
     private final Target target;
     private final Duration linger;
     private Seen seen = Seen.NOTHING;
+
+    /** This is the result of the last read, unless that has failed. */
     private Optional<Hosts> latest = Optional.empty();
+
     private Optional<RollcallException> failure = Optional.empty();
 
     TargetTurn(Target target, Duration linger) {
@@ -41,25 +45,26 @@ final class TargetTurn {
     }
 
     /** Sends one request, and returns its verdict for the slot. */
-    Verdict read(long slot) {
+    Verdict read(long slot, Reserve reserve) {
         try {
             MemberListing listing = SingleAttempt.of(target::listing);
-            return judge(Hosts.of(Objects.requireNonNull(target.member()).id(), listing), slot);
+            return judge(Hosts.of(Objects.requireNonNull(target.member()).id(), listing), slot, reserve);
         } catch (RollcallException e) {
             return failed(e);
         }
     }
 
-    private synchronized Verdict judge(Hosts hosts, long slot) {
+    private synchronized Verdict judge(Hosts hosts, long slot, Reserve reserve) {
         seen = seen.with(hosts);
         latest = Optional.of(hosts);
         failure = Optional.empty();
-        return TurnRule.judge(hosts, seen, slot, linger);
+        return TurnRule.judge(hosts, seen, slot, reserve, linger);
     }
 
     private synchronized Verdict failed(RollcallException error) {
         boolean isNew = failure.filter(TargetTurn::isLasting).isEmpty();
         failure = Optional.of(error);
+        latest = Optional.empty();
         if (!isLasting(error)) {
             return Verdict.WAIT;
         }
@@ -74,25 +79,30 @@ final class TargetTurn {
         return AwsErrors.isDenied(error) || AwsErrors.isNotFound(error) || error.exit() == ExitCode.CONFIG;
     }
 
-    /** Sends one request to deregister the host. Only a temporary failure is a reason to keep waiting. */
+    /** Sends one request to deregister the host. */
     Departure deregister(Period period) {
         try {
             return SingleAttempt.of(() -> target.deregister(period)) ? Departure.ACCEPTED : Departure.POSTPONED;
         } catch (RollcallException e) {
-            synchronized (this) {
-                failure = Optional.of(e);
-            }
-            return e.isTransient() ? Departure.POSTPONED : Departure.REFUSED;
+            return notDeregistered(e);
         }
     }
 
-    /** Returns true if the last response has listed no other healthy host. */
-    synchronized boolean hasNoOtherHealthyHost() {
-        return latest.filter(hosts -> hosts.otherHealthy() == 0).isPresent();
+    /** A failure is a reason to keep waiting only if the other hosts may rely on this one in this target. */
+    private synchronized Departure notDeregistered(RollcallException error) {
+        boolean isServing = latest.filter(hosts -> !hosts.isOwnOut()).isPresent();
+        failure = Optional.of(error);
+        return isServing ? Departure.POSTPONED : Departure.REFUSED;
+    }
+
+    /** Returns true if the last read has shown no other healthy host, or has failed for a reason that may pass. */
+    synchronized boolean mayHaveNoOtherHealthyHost() {
+        return latest.map(hosts -> hosts.otherHealthy() == 0)
+                .orElseGet(() -> failure.filter(TargetTurn::isLasting).isEmpty());
     }
 
     /** Describes what the host waits for in this target. */
-    synchronized String describe() {
+    synchronized String describe(Reserve reserve) {
         if (failure.isPresent()) {
             return target.label() + ": " + failure.get().getMessage();
         }
@@ -102,7 +112,7 @@ final class TargetTurn {
         if (!seen.hasOtherHosts()) {
             return target.label() + " lists no other host, but one may be restarting";
         }
-        return target.label() + " must keep " + seen.needed() + " of "
+        return target.label() + " must keep " + seen.needed(reserve) + " of "
                 + Math.max(seen.size(), latest.get().states().size())
                 + " hosts in service, and " + latest.get().otherHealthy() + " of the others "
                 + (latest.get().otherHealthy() == 1 ? "is" : "are") + " healthy";

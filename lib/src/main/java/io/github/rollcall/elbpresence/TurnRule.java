@@ -39,6 +39,13 @@ final class TurnRule {
     private static final List<State> BEST_FIRST =
             List.of(State.IN_SERVICE, State.INITIAL, State.UNKNOWN, State.DRAINING, State.OUT_OF_SERVICE);
 
+    /** How many healthy hosts must follow a host that leaves. */
+    enum Reserve {
+        HALF,
+        /** The other hosts may never return. If all hosts waited for them, they would leave together at the expiry. */
+        ONE
+    }
+
     enum Verdict {
         LEAVE,
         /** The restart can begin, but the host stays registered, because no other host could take its requests. */
@@ -79,7 +86,7 @@ final class TurnRule {
                     hosts.values().stream().filter(State.IN_SERVICE::equals).count();
         }
 
-        private boolean isOwnOut() {
+        boolean isOwnOut() {
             State state = states.get(own);
             return state == null || state == State.DRAINING || state == State.OUT_OF_SERVICE;
         }
@@ -104,8 +111,8 @@ final class TurnRule {
         }
 
         /** Returns how many hosts must stay in service. */
-        int needed() {
-            return Math.max(1, size / 2);
+        int needed(Reserve reserve) {
+            return reserve == Reserve.ONE ? 1 : Math.max(1, size / 2);
         }
     }
 
@@ -117,8 +124,8 @@ final class TurnRule {
      * @param seen includes this response
      * @param linger is the time for which a restarting peer is no longer listed after its drain
      */
-    static Verdict judge(Hosts hosts, Seen seen, long slot, Duration linger) {
-        if (hosts.isOwnOut() || hosts.healthyAfterOwn(slot) >= seen.needed()) {
+    static Verdict judge(Hosts hosts, Seen seen, long slot, Reserve reserve, Duration linger) {
+        if (hosts.isOwnOut() || hosts.healthyAfterOwn(slot) >= seen.needed(reserve)) {
             return Verdict.LEAVE;
         }
         boolean hasCoveredLinger = (seen.responses - RESPONSES_ALONE) * SLOT.toMillis() >= linger.toMillis();

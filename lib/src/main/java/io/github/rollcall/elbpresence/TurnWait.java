@@ -1,6 +1,7 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.elbpresence.TargetTurn.Departure;
+import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.tool.Log;
@@ -34,6 +35,9 @@ final class TurnWait {
 
     /** The hosts of a fleet spread their requests over this part of a slot. */
     private static final int JITTER_MILLIS = 2_000;
+
+    /** Half of the hosts must stay for this long. The rest of the wait allows one more restart with its health checks. */
+    private static final Duration FULL_RESERVE = Duration.ofMinutes(7);
 
     /** The unit's mark of a final stop is a file, which is polled. */
     private static final Duration MARK_POLL = Duration.ofSeconds(1);
@@ -83,24 +87,29 @@ final class TurnWait {
         if (period.isOver()) {
             return Optional.empty();
         }
-        systemd.extendTimeout(timing.longestTurnWait()
-                .plus(timing.stopTimeout)
-                .plus(timing.softDrainAndLinger())
-                .plus(SERVER_STOP));
+        systemd.extendTimeout(
+                timing.longestTurnWait()
+                        .plus(timing.stopTimeout)
+                        .plus(timing.softDrainAndLinger())
+                        .plus(SERVER_STOP),
+                period.timeline());
         show("half of the hosts must stay in service");
         // A peer that leaves in the first slot may no longer be listed afterwards.
-        var unused = startForEach(targets, target -> target.read(0));
+        var unused = startForEach(targets, target -> target.read(0, Reserve.HALF));
         Optional<Turn> turn = Optional.empty();
         while (turn.isEmpty() && !period.isOver()) {
             turn = awaitNextSlot();
         }
         systemd.status("leaving");
         if (period.isOver()) {
-            log.info("no longer waiting for its turn, because this is not a restart", "after", period.since(start));
+            log.info(
+                    "no longer waiting for its turn, because of a stop, a notice or a crash",
+                    "after",
+                    period.since(start));
             return Optional.empty();
         }
         turn.get().kept.forEach(target -> target.log()
-                .info("no other host is healthy, so the instance stays registered"));
+                .info("no other host is known to be healthy, so the instance stays registered"));
         return turn;
     }
 
@@ -116,7 +125,7 @@ final class TurnWait {
         if (!sleep(pause)) {
             return Optional.empty();
         }
-        Map<TargetTurn, Verdict> verdicts = startForEach(targets, target -> target.read(slot));
+        Map<TargetTurn, Verdict> verdicts = startForEach(targets, target -> target.read(slot, reserve()));
         period.await(() -> verdicts.size() == targets.size(), TurnRule.WINDOW);
         List<TargetTurn> waiting = where(target -> verdicts.getOrDefault(target, Verdict.WAIT) == Verdict.WAIT);
         if (!waiting.isEmpty()) {
@@ -162,7 +171,7 @@ final class TurnWait {
                 "the wait for its turn has expired; restarting although requests may fail: " + describe(targets),
                 "after",
                 period.since(start));
-        return new Turn(asSet(where(TargetTurn::hasNoOtherHealthyHost)), Set.of());
+        return new Turn(asSet(where(TargetTurn::mayHaveNoOtherHealthyHost)), Set.of());
     }
 
     private List<TargetTurn> where(Predicate<TargetTurn> condition) {
@@ -173,8 +182,12 @@ final class TurnWait {
         return some.stream().map(TargetTurn::target).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private static String describe(List<TargetTurn> targets) {
-        return targets.stream().map(TargetTurn::describe).collect(Collectors.joining("; "));
+    private Reserve reserve() {
+        return period.since(start).compareTo(FULL_RESERVE) < 0 ? Reserve.HALF : Reserve.ONE;
+    }
+
+    private String describe(List<TargetTurn> some) {
+        return some.stream().map(target -> target.describe(reserve())).collect(Collectors.joining("; "));
     }
 
     private void show(String reason) {

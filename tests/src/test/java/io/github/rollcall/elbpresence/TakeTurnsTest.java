@@ -15,6 +15,9 @@ import io.github.rollcall.harness.aws.SimulatedPresence.Run;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -157,6 +160,50 @@ class TakeTurnsTest {
         assertThat(log).contains("warning: the wait for its turn has expired");
     }
 
+    /** Two of four hosts never return, so the other two cannot keep half of the hosts in service. */
+    @ParameterizedTest
+    @ValueSource(strings = {"scaled in", "failed"})
+    void theRemainingHostsStillTakeTurns(String others) {
+        api.with("i-8", "i-9");
+        ScalingInstance peer = aws.group("web").instance(LATER);
+        Map<ScalingInstance, Run> runs = new LinkedHashMap<>();
+        runs.put(peer, new SimulatedPresence(time, aws, TURNS).daemon(peer));
+        runs.put(instance, serve(TURNS));
+        runs.values().forEach(Run::signal);
+        time.sleep(ofSeconds(1));
+        for (String id : List.of("i-8", "i-9")) {
+            if (others.equals("failed")) {
+                api.failHealthChecks(id);
+            } else {
+                api.deregister(new Member(id, null));
+            }
+        }
+        time.checkAtEveryStep(
+                () -> assertThat(List.of(api.state(ID), api.state(LATER))).contains(State.HEALTHY));
+
+        while (!runs.isEmpty()) {
+            assertThat(time.runUntil(
+                            () -> runs.values().stream().anyMatch(run -> run.exitCode() != null), ofMinutes(9)))
+                    .isTrue();
+            for (ScalingInstance host : List.copyOf(runs.keySet())) {
+                if (runs.get(host).exitCode() != null) {
+                    assertThat(api.state(host.id())).isEqualTo(State.DRAINING);
+                    runs.remove(host);
+                    var unused = new SimulatedPresence(time, aws, TURNS).daemon(host);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aHostThatCannotSeeItsPeersAtTheExpiryStaysRegistered() {
+        api.with(LATER);
+
+        restart(TURNS, run -> time.after(ofSeconds(1), () -> aws.throttle(HEALTH, ofMinutes(20))));
+
+        assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
+    }
+
     @Test
     void aDaemonThatIsNotReadyDoesNotWait() {
         api.with(LATER).healthyAfter(ofMinutes(5));
@@ -209,7 +256,8 @@ class TakeTurnsTest {
         "DescribeTargetHealth, Throttling",
         "DescribeTargetHealth, ServiceUnavailable",
         "DeregisterTargets, Throttling",
-        "DeregisterTargets, ServiceUnavailable"
+        "DeregisterTargets, ServiceUnavailable",
+        "DeregisterTargets, AccessDenied"
     })
     void aFailedRequestIsRepeatedOnlyInALaterSlot(String operation, String error) {
         api.with(EARLIER);
@@ -225,13 +273,13 @@ class TakeTurnsTest {
     }
 
     @Test
-    void aDeniedDeregistrationFailsWithoutWaitingLonger() {
+    void aDeniedDeregistrationFailsAfterTheWait() {
         api.with(EARLIER);
         Run run = serve(TURNS);
         aws.deny(DEREGISTER);
 
         run.signal();
-        time.sleep(ofMinutes(2));
+        time.sleep(ofMinutes(13));
 
         assertThat(run.exitCode()).isEqualTo(75);
     }

@@ -53,7 +53,7 @@ class TurnRuleTest {
             last = hosts(own, response);
             seen = seen.with(last);
         }
-        return TurnRule.judge(last, seen, slot, Duration.ofSeconds(lingerSeconds));
+        return TurnRule.judge(last, seen, slot, TurnRule.Reserve.HALF, Duration.ofSeconds(lingerSeconds));
     }
 
     @ParameterizedTest
