@@ -208,6 +208,8 @@ class UnitMistakesTest implements Systemd {
         }
         // The launcher sets this variable.
         names.remove("ROLLCALL_LC_ALL");
+        // Only the build of a bundle reads this variable.
+        names.remove("ROLLCALL_BUNDLE_PARENT");
         // Only the units of elb-presence read this variable.
         names.remove("ROLLCALL_DRAIN_TIMEOUT");
 
