@@ -30,7 +30,7 @@ class ContainerJobTest {
         Path client = folder.resolve("docker");
         Programs.write(
                 client, "#!/bin/sh\nPATH='" + DockerServer.path() + "' exec docker -H " + docker.host() + " \"$@\"\n");
-        String recipe = Files.readString(ToolRunner.root().resolve("docs/clustercron.md"))
+        String recipe = Files.readString(ToolRunner.root().resolve("docs/clustercron-reference.md"))
                 .replaceFirst("(?s).*clustercron (--job work [^\n]*).*", "$1")
                 .replace("docker exec app timeout", client + " exec " + app + " /bin/busybox timeout")
                 .replaceFirst("work$", "/bin/busybox sleep 777");

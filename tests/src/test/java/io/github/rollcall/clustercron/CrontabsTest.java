@@ -92,9 +92,11 @@ class CrontabsTest {
     private long installCrontabs() throws IOException {
         List<String> crontabs =
                 new ArrayList<>(List.of(Files.readString(ToolRunner.root().resolve("examples/cron/clustercron"))));
-        CRONTAB.matcher(Files.readString(ToolRunner.root().resolve("docs/clustercron.md")))
-                .results()
-                .forEach(block -> crontabs.add(block.group(1)));
+        for (String page : List.of("docs/clustercron.md", "docs/clustercron-reference.md")) {
+            CRONTAB.matcher(Files.readString(ToolRunner.root().resolve(page)))
+                    .results()
+                    .forEach(block -> crontabs.add(block.group(1)));
+        }
         for (int i = 0; i < crontabs.size(); i++) {
             write("etc/cron.d/manual" + i, SCHEDULE.matcher(crontabs.get(i)).replaceAll("@reboot"));
         }

@@ -3,7 +3,7 @@ package io.github.rollcall.docs;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in {@code docs/clustercron.md} and compares their output with the page. */
+/** Runs the examples in the pages of clustercron and compares their output with the pages. */
 @Order(3)
 class ClusterCronPageTest {
     @Test
@@ -11,7 +11,7 @@ class ClusterCronPageTest {
         try (Console console = new Console()) {
             console.loadBalancers();
             console.register(console.self(), console.instance(1));
-            console.play(Page.named("clustercron.md")
+            console.play(Page.named("clustercron-reference.md")
                     .block("$ ./jbang clustercron -v elb web /usr/local/bin/backup")
                     .replace("/usr/local/bin/backup", "true"));
         }
@@ -20,7 +20,7 @@ class ClusterCronPageTest {
             console.is(2);
             console.register(console.instance(0), console.instance(1), console.instance(2));
             console.stop(console.instance(0));
-            console.play(Page.named("clustercron.md").block("$ ./jbang clustercron --explain elb web"));
+            console.play(Page.named("clustercron-reference.md").block("$ ./jbang clustercron --explain elb web"));
         }
         try (Console console = new Console()) {
             console.loadBalancers();

@@ -30,7 +30,7 @@ class ManualRunRunbookTest extends RunbookScene {
                 .program("/usr/local/bin/report", JOB)
                 .write(SCHEDULE, "[Timer]\nOnCalendar=\nOnCalendar=2199-01-01\n");
         boot(guest, "clustercron", "ClusterCron");
-        runbook = new Runbook("clustercron.md", "Running a job manually").with("JOB", "report");
+        runbook = new Runbook("clustercron-runbook.md", "Running a job manually").with("JOB", "report");
     }
 
     @Test
@@ -137,7 +137,7 @@ class ManualRunRunbookTest extends RunbookScene {
     }
 
     private void theManualsDropInKeepsBackgroundProcesses() throws IOException {
-        new Runbook("clustercron.md", "With a systemd timer").says("add `KillMode=process` to the drop-in");
+        new Runbook("clustercron-reference.md", "Limits of timers").says("add `KillMode=process` to [the drop-in]");
         String unit = "/etc/systemd/system/clustercron@detaching.service";
         guest.sh("mkdir " + unit + ".d; printf '[Service]\\nKillMode=process\\n' > " + unit + ".d/tasks.conf"
                 + "; cp /etc/default/clustercron-report /etc/default/clustercron-detaching; systemctl daemon-reload"
