@@ -11,7 +11,7 @@
 #
 #   ./deploy.sh api
 #
-# If you start the service with -f or --env-file, first read docs/guides/compose.md#if-a-deployment-is-refused
+# If you start the service with -f or --env-file, first read docs/etcd-presence-reference.md#if-a-deployment-is-refused
 #
 # The instance's security group must allow the load balancer on Docker's random ports, 32768 to 60999.
 services:

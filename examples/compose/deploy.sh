@@ -284,7 +284,7 @@ case $join$drain in
   *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
 esac
 
-refusals=docs/guides/compose.md#if-a-deployment-is-refused
+refusals=docs/etcd-presence-reference.md#if-a-deployment-is-refused
 unfinished="the deployment is unfinished: docker compose ps shows which replicas are unhealthy; run deploy.sh $service again"
 sleeper=
 trap '[ -z "$sleeper" ] || kill "$sleeper" 2>/dev/null || true; say "$unfinished"' EXIT

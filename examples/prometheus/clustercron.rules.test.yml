@@ -16,7 +16,7 @@ tests:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
               summary: "The last run of report exited with 3"
-              runbook: "The job's work may be incomplete, and no other node repeats the run. Follow docs/clustercron.md#responding-to-an-alert"
+              runbook: "The job's work may be incomplete, and no other node repeats the run. Follow docs/clustercron-runbook.md#responding-to-an-alert"
       - {eval_time: 4m, alertname: RollcallCronJobFailed, exp_alerts: []}
   - interval: 1m
     input_series:
@@ -30,7 +30,7 @@ tests:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
               summary: "The node that ran report did not report a result"
-              runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron.md#responding-to-an-alert"
+              runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron-runbook.md#responding-to-an-alert"
   - interval: 1m
     input_series:
       - {series: 'rollcall_cron_state{cron_job="sync",state="lost"}', values: "0x60"}
@@ -45,7 +45,7 @@ tests:
           - exp_labels: {severity: page, cron_job: sync}
             exp_annotations:
               summary: "The node that ran sync did not report a result"
-              runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron.md#responding-to-an-alert"
+              runbook: "The job may have left unfinished work, or may still be running. Follow docs/clustercron-runbook.md#responding-to-an-alert"
       - {eval_time: 40m, alertname: RollcallCronJobLost, exp_alerts: []}
       - {eval_time: 52m, alertname: RollcallCronJobLost, exp_alerts: *lost}
   - interval: 1m
@@ -59,7 +59,7 @@ tests:
           - exp_labels: {severity: page, cron_job: report}
             exp_annotations:
               summary: "report has not succeeded within its --expect-every"
-              runbook: "A run may hang, or no node starts the job. Follow docs/clustercron.md#responding-to-an-alert"
+              runbook: "A run may hang, or no node starts the job. Follow docs/clustercron-runbook.md#responding-to-an-alert"
   - interval: 1m
     input_series:
       - {series: 'rollcall_cron_report_timestamp_seconds', values: "0 60 120x15"}
@@ -71,7 +71,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "The clustercron metrics are more than 10 minutes old"
-              runbook: "No alert reports new failures meanwhile. If the store is unreachable, its jobs do not run either. Follow docs/clustercron.md#responding-to-an-alert"
+              runbook: "No alert reports new failures meanwhile. If the store is unreachable, its jobs do not run either. Follow docs/clustercron-runbook.md#responding-to-an-alert"
   - name: the export moves to another node, and then that node is terminated
     interval: 1m
     input_series:
@@ -86,7 +86,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "No node exports the clustercron metrics any more"
-              runbook: "No alert reports failed or overdue jobs meanwhile. Export the metrics on another node and in its user data, as docs/clustercron.md#alerts describes. If you stopped the export on purpose, silence this alert for one day."
+              runbook: "No alert reports failed or overdue jobs meanwhile. Export the metrics on another node and in its user data, as docs/clustercron-reference.md#alerts describes. If you stopped the export on purpose, silence this alert for one day."
       - {eval_time: 25h, alertname: RollcallCronReportMissing, exp_alerts: []}
   - name: a user without these metrics
     interval: 1m

@@ -24,4 +24,4 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "a cannot read notices from the metadata service"
-              runbook: "Check that the metadata service is enabled. In a container, check its hop limit, as in docs/operating.md#this-instance. Make the same change in the launch template."
+              runbook: "Check that the metadata service is enabled. In a container, check its hop limit, as in docs/operating-reference.md#this-instance. Make the same change in the launch template."

@@ -62,7 +62,7 @@ tests:
           - exp_labels: {severity: ticket}
             exp_annotations:
               summary: "2 replicas of lbmanager are active at the same time"
-              runbook: "Replicas that manage the same keys can undo each other's changes. Stopping a replica that manages other keys leaves those keys unmanaged. Follow docs/lbmanager.md#several-replicas-are-active"
+              runbook: "Replicas that manage the same keys can undo each other's changes. Stopping a replica that manages other keys leaves those keys unmanaged. Follow docs/lbmanager-runbook.md#several-replicas-are-active"
       - {eval_time: 12m, alertname: RollcallTwoLeaders, exp_alerts: []}
       - {eval_time: 4m, alertname: RollcallRemovalsHeldBack, exp_alerts: []}
       - eval_time: 6m
@@ -71,7 +71,7 @@ tests:
           - exp_labels: {severity: page, instance: m1, load_balancer: elb/r/web}
             exp_annotations:
               summary: "3 removals from elb/r/web are held back"
-              runbook: "These members have no key and stay registered. A new key, another limit or --accept-reset can deregister healthy members. Follow docs/lbmanager.md#removals-are-held-back"
+              runbook: "These members have no key and stay registered. A new key, another limit or --accept-reset can deregister healthy members. Follow docs/lbmanager-runbook.md#removals-are-held-back"
       - {eval_time: 3m, alertname: RollcallNoSuccess, exp_alerts: []}
       # Not of web, whose removals are held back: that has an alert of its own.
       - eval_time: 6m
@@ -87,7 +87,7 @@ tests:
           - exp_labels: {severity: ticket, instance: m1}
             exp_annotations:
               summary: "2 keys below lbmanager's --config-path are ignored"
-              runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager.md#correcting-keys"
+              runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager-runbook.md#correcting-keys"
       - {eval_time: 4m, alertname: RollcallEtcdSilent, exp_alerts: []}
       - eval_time: 6m
         alertname: RollcallEtcdSilent

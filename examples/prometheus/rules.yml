@@ -44,7 +44,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} removals from {{ $labels.load_balancer }} are held back"
-          runbook: "These members have no key and stay registered. A new key, another limit or --accept-reset can deregister healthy members. Follow docs/lbmanager.md#removals-are-held-back"
+          runbook: "These members have no key and stay registered. A new key, another limit or --accept-reset can deregister healthy members. Follow docs/lbmanager-runbook.md#removals-are-held-back"
       - alert: RollcallNoLeader
         expr: sum by (replica_set) (rollcall_leader) == 0
         for: 1m
@@ -71,14 +71,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} replicas of lbmanager are active at the same time"
-          runbook: "Replicas that manage the same keys can undo each other's changes. Stopping a replica that manages other keys leaves those keys unmanaged. Follow docs/lbmanager.md#several-replicas-are-active"
+          runbook: "Replicas that manage the same keys can undo each other's changes. Stopping a replica that manages other keys leaves those keys unmanaged. Follow docs/lbmanager-runbook.md#several-replicas-are-active"
       - alert: RollcallMalformedKeys
         expr: rollcall_malformed_keys > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} keys below lbmanager's --config-path are ignored"
-          runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager.md#correcting-keys"
+          runbook: "lbmanager's log names each key and the expected form. The first valid key of a load balancer deregisters all members without a key. Follow docs/lbmanager-runbook.md#correcting-keys"
       - alert: RollcallEtcdSilent
         # Three times --resync.
         expr: time() - rollcall_etcd_last_seen_timestamp_seconds > 180

@@ -121,7 +121,7 @@ public final class ManagerOptions {
                 names = "--accept-reset",
                 description =
                         "Resume removals after the etcd cluster was replaced or restored. This deregisters members"
-                                + " that have no key, so first follow docs/lbmanager.md#removals-are-held-back.")
+                                + " that have no key, so first follow docs/lbmanager-runbook.md#removals-are-held-back.")
         private boolean acceptReset;
 
         @Option(

@@ -48,7 +48,7 @@ class JoinRulesTest extends ClusterScene {
 
         refuses(
                 "that member's data is missing; set --data-dir to the directory that etcd uses. If the disk is lost, follow"
-                        + " docs/etcd-aws-cluster.md#existing-data");
+                        + " docs/etcd-aws-cluster-reference.md#existing-data");
     }
 
     // --- the dead, and those who only may be

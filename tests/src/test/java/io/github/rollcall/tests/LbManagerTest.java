@@ -587,7 +587,7 @@ class LbManagerTest extends LbManagerScene {
     void whoseKeyWasDeletedIsNotReadyAndDoesNotPutItAgain() throws Exception {
         int port = Servers.freePort();
         String reason = "another client deleted the key; announcing it again can deregister other members,"
-                + " so follow docs/lbmanager.md#announce-reports-a-deleted-key";
+                + " so follow docs/lbmanager-runbook.md#announce-reports-a-deleted-key";
         Run run = started(
                         "announce",
                         "elb/us-east-1/" + web + "/multiple/i-1",

@@ -9,11 +9,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Runbooks {
     public static final String CHANGE_SETTING = "docs/install.md#changing-a-setting";
-    public static final String UPGRADE = "docs/operating.md#upgrading-etcd";
-    public static final String VARIABLES = "docs/etcd-aws-cluster.md#etcds-own-variables";
-    public static final String TLS = "docs/etcd-aws-cluster.md#turning-on-tls-in-a-running-cluster";
-    public static final String EXISTING_DATA = "docs/etcd-aws-cluster.md#existing-data";
-    public static final String TROUBLESHOOTING = "docs/etcd-aws-cluster.md#troubleshooting";
+    public static final String UPGRADE = "docs/etcd-aws-cluster-runbook.md#upgrading-etcd";
+    public static final String VARIABLES = "docs/etcd-aws-cluster-reference.md#etcds-own-variables";
+    public static final String TLS = "docs/etcd-aws-cluster-runbook.md#turning-on-tls-in-a-running-cluster";
+    public static final String EXISTING_DATA = "docs/etcd-aws-cluster-reference.md#existing-data";
+    public static final String TROUBLESHOOTING = "docs/etcd-aws-cluster-runbook.md#troubleshooting";
     public static final String RECOVERY = "docs/etcd-recovery.md#etcd-recovery";
     public static final String TOTAL_LOSS = "docs/etcd-recovery.md#restore-after-a-total-loss";
     public static final String FAILED_RESTORE = "docs/etcd-recovery.md#if-a-restore-fails";

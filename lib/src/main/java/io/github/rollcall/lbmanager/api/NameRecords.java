@@ -113,7 +113,7 @@ final class NameRecords {
                         ExitCode.CONFIG,
                         "the " + set.typeAsString() + " record set is an alias or a CNAME, or has a routing policy,"
                                 + " so it is not changed; deleting the record set stops the name's traffic,"
-                                + " so follow docs/lbmanager.md#a-record-set-is-not-changed"));
+                                + " so follow docs/lbmanager-runbook.md#a-record-set-is-not-changed"));
     }
 
     /** Returns the values of a record set, in canonical form if they have one. */

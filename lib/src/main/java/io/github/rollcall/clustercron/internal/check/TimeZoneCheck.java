@@ -55,7 +55,7 @@ public final class TimeZoneCheck {
                                 + format(own) + ", but the host is at " + format(host.get(i)),
                         "if --time-zone is the host's zone, update Java and tzdata; otherwise a schedule in local time needs"
                                 + " that zone, but the change can repeat or skip a run, so follow"
-                                + " docs/clustercron.md#changing-the-slots");
+                                + " docs/clustercron-runbook.md#changing-the-slots");
             }
         }
         return Finding.ok("the slots follow " + name + ", and match the host's clock for the next 12 months");

@@ -14,7 +14,7 @@ public final class PauseCheck {
         return isPaused
                 ? Finding.warning(
                         Printable.quote(job) + " is paused, so no node runs it",
-                        "if the pause is no longer needed, follow docs/clustercron.md#pausing-a-job")
+                        "if the pause is no longer needed, follow docs/clustercron-runbook.md#pausing-a-job")
                 : Finding.ok(Printable.quote(job) + " is not paused");
     }
 }

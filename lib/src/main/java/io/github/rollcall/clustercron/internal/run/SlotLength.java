@@ -12,7 +12,7 @@ public sealed interface SlotLength {
     String MONTH_PROBLEM = "a --slot of 29 to 31 days does not follow the calendar, so a monthly job can skip a month";
 
     String MONTH_REMEDY =
-            "to use --slot 1mo without a repeated or skipped run, follow docs/clustercron.md#changing-the-slots";
+            "to use --slot 1mo without a repeated or skipped run, follow docs/clustercron-runbook.md#changing-the-slots";
 
     /** Returns the length of the shortest slot. */
     Duration shortest();

@@ -131,7 +131,7 @@ public final class S3StoreChecks {
                     ExitCode.CONFIG,
                     location + " does not honor If-None-Match and If-Match, so jobs could run twice",
                     "use Amazon S3, a store with conditional writes, or etcd; for existing jobs, follow"
-                            + " docs/clustercron.md#changing-the-store");
+                            + " docs/clustercron-runbook.md#changing-the-store");
         } finally {
             deleteProbe();
         }

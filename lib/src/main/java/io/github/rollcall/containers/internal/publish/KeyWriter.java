@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class KeyWriter {
     static final String SUPERSEDED =
-            "deleted in a switch; a restart of this container would take the traffic back; see docs/etcd-presence.md#switch-overs";
+            "deleted in a switch; a restart of this container would take the traffic back; see docs/etcd-presence-reference.md#switch-overs";
 
     private final EtcdConnection etcd;
     private final KeySettings options;

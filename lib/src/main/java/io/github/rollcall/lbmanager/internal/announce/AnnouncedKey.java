@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class AnnouncedKey {
     public static final String DELETED =
             "another client deleted the key; announcing it again can deregister other members,"
-                    + " so follow docs/lbmanager.md#announce-reports-a-deleted-key";
+                    + " so follow docs/lbmanager-runbook.md#announce-reports-a-deleted-key";
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 

@@ -61,7 +61,7 @@ final class KeyEffectCheck {
         if (before.members().isEmpty()) {
             return Finding.warning(
                     detail + ", because this is the first key of " + id,
-                    "if they must stay, give them keys in the class multiple as docs/lbmanager.md#correcting-keys describes,"
+                    "if they must stay, give them keys in the class multiple as docs/lbmanager-runbook.md#correcting-keys describes,"
                             + " or run lbmanager with --policy owned");
         }
         return before.memberClass() == after.memberClass()

@@ -178,7 +178,7 @@ final class LastMemberGuard {
             }
         });
         refused(views).ifPresent(view -> {
-            throw view.refusal("see docs/library.md#what-can-go-wrong");
+            throw view.refusal("see docs/library-reference.md#what-can-go-wrong");
         });
         return targets(views);
     }

@@ -40,7 +40,7 @@ final class Traffic {
     static final Duration WHILE_THROTTLED = Duration.ofSeconds(90);
 
     private static final String REGISTERED_AGAIN =
-            "if lbmanager or elb-presence manages it, see docs/library.md#an-instance-that-a-tool-manages";
+            "if lbmanager or elb-presence manages it, see docs/library-reference.md#an-instance-that-a-tool-manages";
 
     private final ScriptClock clock;
     private final Terminations terminations;
