@@ -262,7 +262,7 @@ scale_up() {
 # This script starts no dependency, and Compose skips pre_start while a replica runs.
 # Compose prints its configuration with a fixed indentation.
 warn_about_skipped_jobs() {
-  docker compose config 2>/dev/null | tr -d "\"'" | awk -v service="$service" '
+  docker compose config "$service" 2>/dev/null | tr -d "\"'" | awk -v service="$service" '
     /^[^ ]/ { section = $1 }
     /^  [^ ]/ { name = $1 }
     /^    [^ ]/ { setting = $1 }

@@ -204,8 +204,10 @@ class ComposeDeployTest {
     @Test
     void skippedPreStartStepsCauseAWarning() throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
-        shop.override(FAST + ", volumes: ['" + data + ":/data'], pre_start: [{command: [touch, /data/migrated]}]");
-        shop.compose("up", "-d");
+        // Compose omits a service with a profile from its configuration, unless the service is named.
+        shop.override(FAST + ", profiles: [web], volumes: ['" + data + ":/data'],"
+                + " pre_start: [{command: [touch, /data/migrated]}]");
+        shop.compose("up", "-d", "api");
         await().until(() -> healthy().size() == 1);
         Files.delete(data.resolve("migrated"));
 
