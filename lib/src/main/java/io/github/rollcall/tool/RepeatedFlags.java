@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
@@ -49,7 +51,7 @@ final class RepeatedFlags {
     private boolean isRepeated(String word) {
         String name = Arguments.name(word);
         OptionSpec option = options.get(name);
-        if (option == null || option.arity().max() > 0 || option.isMultiValue()) {
+        if (option == null || option.arity().max() > 0 || option.isMultiValue() || repeats(option.group())) {
             return false;
         }
         String value = word.substring(name.length()).toLowerCase(Locale.ROOT);
@@ -57,5 +59,10 @@ final class RepeatedFlags {
         boolean isImplied = value.equals("=true") && !"true".equals(option.defaultValueString());
         boolean isNegated = !Set.of(option.names()).contains(name);
         return !seen.add(new Use(option.longestName(), isNegated, isImplied ? "" : value));
+    }
+
+    /** Each occurrence of a repeating group has its own flags. */
+    private static boolean repeats(@Nullable ArgGroupSpec group) {
+        return group != null && (group.multiplicity().max() > 1 || repeats(group.parentGroup()));
     }
 }

@@ -7,6 +7,7 @@ import io.github.rollcall.harness.InProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,9 @@ class RepeatedFlagsTest {
         @ArgGroup
         Mode mode = new Mode();
 
+        @ArgGroup(exclusive = false, multiplicity = "0..*")
+        List<Target> targets = new ArrayList<>();
+
         @Parameters(paramLabel = Tool.COMMAND)
         List<String> command = new ArrayList<>();
     }
@@ -49,6 +53,14 @@ class RepeatedFlagsTest {
 
         @Option(names = "--watch")
         boolean watch;
+    }
+
+    static class Target {
+        @Option(names = "--to", required = true)
+        String name = "";
+
+        @Option(names = "--keep")
+        boolean keep;
     }
 
     private static List<String> parse(String commandLine) {
@@ -78,6 +90,13 @@ class RepeatedFlagsTest {
             """)
     void aRepeatedFlagCountsOnce(String commandLine, String parsed) {
         assertThat(String.join(" ", parse(commandLine))).isEqualTo(parsed);
+    }
+
+    @Test
+    void eachOccurrenceOfARepeatingGroupKeepsItsFlag() {
+        String commandLine = "--to a --keep --to b --keep";
+
+        assertThat(String.join(" ", parse(commandLine))).isEqualTo(commandLine);
     }
 
     @ParameterizedTest
