@@ -119,8 +119,9 @@ final class BootstrapRules {
 
     private Decision found(String list, String reason) {
         if (view.origin() instanceof Origin.FromBackup origin) {
-            return new Decision.Restore(
-                    reason + "; the backup is " + origin.backup().describe(), list, origin);
+            return ForcedStartRules.refusalOfRestore(view, list)
+                    .orElseGet(() -> new Decision.Restore(
+                            reason + "; the backup is " + origin.backup().describe(), list, origin));
         }
         return new Decision.New(reason, list);
     }
