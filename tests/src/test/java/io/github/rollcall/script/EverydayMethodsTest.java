@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,15 @@ class EverydayMethodsTest {
 
         assertThat(api.state("i-3")).isEqualTo(State.HEALTHY);
         assertThat(world.aws.calls(StrictAws.ANY)).hasSizeLessThan(40);
+    }
+
+    @Test
+    void awaitHealthyAcceptsAnUnlimitedTimeout() {
+        api.register(new Member("i-3", 8080));
+
+        succeeds(rc -> rc.awaitHealthy("tg/api", 3, ChronoUnit.FOREVER.getDuration()));
+
+        assertThat(api.state("i-3")).isEqualTo(State.HEALTHY);
     }
 
     @Test

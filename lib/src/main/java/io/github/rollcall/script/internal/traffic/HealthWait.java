@@ -57,12 +57,15 @@ final class HealthWait {
         if (!clock.polls().run(List.of(this::poll), timeout)) {
             throw new RollcallException(ExitCode.TEMPORARY, "interrupted");
         }
+        if (last instanceof Listed listed && listed.healthy() >= count) {
+            return;
+        }
         String after = " after " + Durations.format(timeout);
         if (last instanceof Unknown unknown) {
             throw new RollcallException(
                     ExitCode.TEMPORARY, name + ": the health is unknown" + after + ": " + unknown.reason);
         }
-        if (last instanceof Listed listed && listed.healthy() < count) {
+        if (last instanceof Listed listed) {
             String others = members.apply(listed.place, listed.rows).stream()
                     .filter(member -> !member.isHealthy())
                     .map(member -> member.member() + " is " + member.state().words() + " (" + member.reason() + ")")
