@@ -82,6 +82,8 @@ public final class AwsErrors {
         }
     }
 
+    private static final String CHECK_DNS = "check its name and DNS";
+
     private AwsErrors() {}
 
     /** Makes the call. @throws RollcallException with AWS's words, or transient for everything that is no answer of AWS's */
@@ -267,7 +269,7 @@ public final class AwsErrors {
                         : "AWS cannot be reached" + (endpoint.isEmpty() ? "" : " at " + endpoint) + ": " + root,
                 Ipv6Advice.after(cause, endpoint),
                 e);
-        return root.startsWith(FOREIGN) ? failure : Diagnosis.noConnection(failure);
+        return root.startsWith(FOREIGN) ? failure : Diagnosis.mayEndWith(Diagnosis.noConnection(failure), CHECK_DNS);
     }
 
     /** Returns true if the SDK found no endpoint for the configuration. It has no exception type for that. */
@@ -281,7 +283,7 @@ public final class AwsErrors {
     private static String rootMessage(Throwable e) {
         Throwable root = rootCause(e);
         if (root instanceof UnknownHostException) {
-            return "unknown host " + root.getMessage() + "; check its name and DNS";
+            return "unknown host " + root.getMessage() + "; " + CHECK_DNS;
         }
         if (root instanceof XMLStreamException) {
             return FOREIGN + "incomplete or invalid XML";

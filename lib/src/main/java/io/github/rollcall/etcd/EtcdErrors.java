@@ -25,7 +25,9 @@ final class EtcdErrors {
     static final String LATE = " did not respond within ";
     private static final String NOT_ETCD = "the response is not from etcd's v3 API";
     private static final String BROKEN_OFF = "the connection was closed";
-    private static final String SCHEME_HINT = "; use https:// if etcd uses TLS on this endpoint, and http:// otherwise";
+    private static final String USE_SCHEME = "use https:// if etcd uses TLS on this endpoint, and http:// otherwise";
+    private static final String SCHEME_HINT = "; " + USE_SCHEME;
+    private static final String SPECIFY_CA = "specify --cacert";
 
     /** What to say of a failed connection. @param sign of it, as a regular expression @param words with what was found for %s */
     private record Cause(String sign, String words) {}
@@ -37,7 +39,7 @@ final class EtcdErrors {
                     "the TLS handshake failed" + SCHEME_HINT),
             new Cause(
                     "unable to find valid certification path",
-                    "its certificate is not signed by a trusted CA; specify --cacert"),
+                    "its certificate is not signed by a trusted CA; " + SPECIFY_CA),
             // The record of a TLS alert begins so.
             new Cause("(frame was not SETTINGS|Unexpected HTTP/1.x request).*1503", BROKEN_OFF + SCHEME_HINT),
             // Such as a proxy's page.
@@ -144,7 +146,8 @@ final class EtcdErrors {
                     default -> words.equals(NOT_ETCD);
                 };
         return isTransport
-                ? Diagnosis.noConnection(etcd + " cannot be reached: " + words, problem)
+                ? Diagnosis.mayEndWith(
+                        Diagnosis.noConnection(etcd + " cannot be reached: " + words, problem), USE_SCHEME, SPECIFY_CA)
                 : new RollcallException(exit(status.getCode()), etcd + " returned an error: " + words, problem);
     }
 

@@ -56,7 +56,8 @@ final class StartRules {
     }
 
     private static Decision alreadyListening(String urls) {
-        return new Decision.Refuse("etcd or another program listens at " + urls + ", but the data directory is empty;"
-                + " set --data-dir, --peer-port and --peer-scheme to the values that this etcd uses");
+        return Decision.Refuse.withRemedy(
+                "etcd or another program listens at " + urls + ", but the data directory is empty",
+                "set --data-dir, --peer-port and --peer-scheme to the values that this etcd uses");
     }
 }

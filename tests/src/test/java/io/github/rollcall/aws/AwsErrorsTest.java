@@ -3,6 +3,7 @@ package io.github.rollcall.aws;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.tool.RollcallException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -112,6 +113,7 @@ class AwsErrorsTest {
         assertThat(failure)
                 .hasMessage("AWS cannot be reached: unknown host elasticloadbalancing.us-nowhere.amazonaws.com;"
                         + " check its name and DNS");
+        assertThat(Finding.failed(failure).remedy()).isEqualTo("check its name and DNS");
     }
 
     @Test

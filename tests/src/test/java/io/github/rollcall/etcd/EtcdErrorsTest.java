@@ -2,6 +2,7 @@ package io.github.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.grpc.Status;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +27,25 @@ class EtcdErrorsTest {
 
         assertThat(EtcdErrors.words(status))
                 .startsWith("it rejects the client certificate (Received fatal alert: " + alert + "); --cert must");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            not an SSL/TLS record | the TLS handshake failed | use https:// if etcd uses TLS on this endpoint, and http:// otherwise
+            unable to find valid certification path | its certificate is not signed by a trusted CA | specify --cacert
+            """)
+    void aHintAboutTlsIsTheRemedyOfACheck(String cause, String problem, String remedy) {
+        Status status = Status.UNAVAILABLE.withCause(new SSLHandshakeException(cause));
+        String detail = "etcd at https://e:2379 cannot be reached: " + problem;
+
+        RollcallException failure = EtcdErrors.of(status.asRuntimeException(), "https://e:2379", Duration.ofSeconds(5));
+
+        assertThat(Finding.failed(failure)).isEqualTo(Finding.failed(ExitCode.UNAVAILABLE, detail, remedy));
+        // The check of the quorum shows the problem with its own remedy.
+        assertThat(failure.problem()).isEqualTo(detail + "; " + remedy);
     }
 
     @Test

@@ -112,6 +112,7 @@ class RestartRulesTest extends ClusterScene {
                 new Port(PortState.OPEN, null, membership(), null, null)));
 
         refuses("listens at " + runsAt + ", but the data directory is empty; set --data-dir");
+        assertThat(((Decision.Refuse) decision()).remedy()).startsWith("set --data-dir");
         probes.set(0, probe(A, PortState.OPEN, PortState.REFUSED, null, null, null, null));
         refuses("listens at " + URLS.client(address(A)) + " or " + url(A) + ", but");
 

@@ -58,6 +58,14 @@ public final class Diagnosis {
         return failure;
     }
 
+    /** Records the remedies with which the message can end, and returns the failure. Its problem keeps the whole message. */
+    public static RollcallException mayEndWith(RollcallException failure, String... remedies) {
+        Stream.of(remedies)
+                .filter(failure.problem()::endsWith)
+                .forEach(remedy -> failure.addSuppressed(new Remedy(remedy)));
+        return failure;
+    }
+
     /** Returns a failure with the same exit code, cause and facts, whose message starts with a subject and a colon. */
     public static RollcallException prefixed(String subject, RollcallException failure) {
         RollcallException result =
