@@ -112,9 +112,11 @@ record ClusterObserver(
         List<EtcdMember> onDisk = data.membersOnDisk().members();
         // Members that are no instance of the group, or at other URLs, are seen only in the lists of those that are.
         // This node's own may run at other ports than the options have: its disk knows them.
-        Stream<EtcdMember> own = onDisk.stream().filter(m -> m.id() == data.memberId());
+        // A forced start must find the other members even if AWS is unreachable.
+        boolean isForced = purpose == Purpose.START && ForcedStartRules.isForced(known);
+        Stream<EtcdMember> fromDisk = onDisk.stream().filter(m -> isForced || m.id() == data.memberId());
         Set<String> probed = found.stream().map(ProbeResult::peerUrl).collect(Collectors.toSet());
-        List<Place> further = Stream.concat(listed(found), own)
+        List<Place> further = Stream.concat(listed(found), fromDisk)
                 .flatMap(m -> m.peerUrls().stream().filter(probed::add).map(url -> place(m, url)))
                 .toList();
         // A dead member's address may be another cluster's by now.

@@ -57,7 +57,8 @@ final class ForcedStartRules {
                 : Optional.empty();
     }
 
-    private static boolean isForced(ClusterView view) {
+    /** Returns true if etcd would read the variable as true. */
+    static boolean isForced(ClusterView view) {
         Map<String, String> variables = view.options().variables();
         // With a configuration file, etcd ignores its variables.
         return TRUE.contains(variables.getOrDefault(VARIABLE, ""))

@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.InProcess.Run;
@@ -125,6 +126,10 @@ class EtcdAwsClusterTest {
         Run refused = forced(survivor);
         assertThat(refused.exit()).as("%s", refused).isEqualTo(64);
         assertThat(refused.out()).isEmpty();
+        lab.aws.refuse(AwsProxy.ANY, AwsProxy.ALWAYS);
+        Run withoutAws = forced(survivor);
+        assertThat(withoutAws.exit()).as("%s", withoutAws).isEqualTo(64);
+        lab.aws.heal();
 
         assertThat(survivor.start().exit()).isZero();
         lab.awaitMembers(lab.nodes());
