@@ -119,9 +119,8 @@ final class BootstrapRules {
 
     private Decision found(String list, String reason) {
         if (view.origin() instanceof Origin.FromBackup origin) {
-            return ForcedStartRules.refusalOfRestore(view, list)
-                    .orElseGet(() -> new Decision.Restore(
-                            reason + "; the backup is " + origin.backup().describe(), list, origin));
+            return new Decision.Restore(
+                    reason + "; the backup is " + origin.backup().describe(), list, origin);
         }
         return new Decision.New(reason, list);
     }

@@ -30,22 +30,11 @@ final class ForcedStartRules {
         if (!isForced(view) || !othersHaveQuorum(view)) {
             return Optional.empty();
         }
-        return Optional.of(refuse("a quorum of the other members is running, and this start would remove them"));
-    }
-
-    /** Refuses a restore with several founders. etcd would start with data, so each founder would remove the others. */
-    static Optional<Decision> refusalOfRestore(ClusterView view, String initialCluster) {
-        return isForced(view) && initialCluster.contains(",")
-                ? Optional.of(refuse("this node would restore a backup and then remove the other founders"))
-                : Optional.empty();
-    }
-
-    private static Decision refuse(String problem) {
         // The unit does not retry this exit code. A retry would force the cluster once the others are unreachable.
-        return new Decision.Refuse(
-                VARIABLE + " is set, but " + problem + ";"
+        return Optional.of(new Decision.Refuse(
+                VARIABLE + " is set, but a quorum of the other members is running, and this start would remove them;"
                         + " remove the variable from this node's settings and from the user data, and start etcd again",
-                ExitCode.USAGE);
+                ExitCode.USAGE));
     }
 
     /** Returns a warning if the variable is set, because it also applies to every later start. */

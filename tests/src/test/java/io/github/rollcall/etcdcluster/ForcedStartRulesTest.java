@@ -2,10 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.etcdcluster.internal.start.BootstrapOffer;
-import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
-import io.github.rollcall.etcdcluster.internal.start.Origin;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,25 +118,6 @@ class ForcedStartRulesTest extends ClusterScene {
         othersServe();
 
         warnsAndDecides(Verdict.JOIN);
-    }
-
-    @Test
-    void onlyASingleFounderRestoresABackup() {
-        data = DataDirectory.NO_DATA;
-        listed.clear();
-        Origin backup = new Origin.FromBackup(RestoreRulesTest.backup("0123456789abcdef"), 0, 1);
-        noData(B, new BootstrapOffer(list(A, B, C), backup.token(TOKEN), false));
-        noData(C, new BootstrapOffer(list(A, B, C), backup.token(TOKEN), false));
-
-        Decision ofThree = StartRules.decide(view(A).withOrigin(backup));
-        assertThat(ofThree.verdict()).isEqualTo(Verdict.REFUSE);
-        assertThat(ofThree.reason()).contains(VARIABLE);
-        assertThat(ofThree.exit()).isEqualTo(64);
-
-        clear();
-        desired = 1;
-        group(A);
-        assertThat(StartRules.decide(view(A).withOrigin(backup)).verdict()).isEqualTo(Verdict.RESTORE);
     }
 
     private void isRefused() {
