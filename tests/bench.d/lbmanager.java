@@ -156,22 +156,30 @@ class LbManagerBench {
 
     // --- new keys during resyncs
 
-    private static TextTable measureResync() throws Exception {
-        TextTable table = new TextTable(
-                "", "keys", "median ms", "p99 ms", "p99/median", "RSS MiB", "anonymous MiB", "peak MiB", "CPU s");
-        for (Map.Entry<String, ToolRunner> way : ToolRunner.ways("lbmanager").entrySet()) {
-            try (EtcdServer etcd = EtcdServer.start();
-                    StandInElb aws = StandInElb.start()) {
-                populate(aws, etcd, 1_000);
-                try (Run run =
-                        profiled(way.getValue(), aws, etcd, "--resync", "10s").start()) {
-                    says(run, "lbmanager: ready");
-                    // The first calls of a JVM are slower, and a daemon runs for a long time.
-                    latencies(aws, etcd, 0, 50);
-                    double cpu = Measurements.cpu(run.handle());
-                    addLatencies(table, way.getKey(), latencies(aws, etcd, 50, 350), run, cpu);
-                }
+    private static final String[] RESYNC_COLUMNS = {
+        "", "keys", "median ms", "p99 ms", "p99/median", "RSS MiB", "anonymous MiB", "peak MiB", "CPU s"
+    };
+
+    private static void addResync(TextTable table, String row, ToolRunner tool, int keys) throws Exception {
+        try (EtcdServer etcd = EtcdServer.start();
+                StandInElb aws = StandInElb.start()) {
+            populate(aws, etcd, 1_000);
+            try (Run run = profiled(tool, aws, etcd, "--resync", "10s").start()) {
+                says(run, "lbmanager: ready");
+                // The first calls of a JVM are slower, and a daemon runs for a long time.
+                latencies(aws, etcd, 0, 50);
+                double cpu = Measurements.cpu(run.handle());
+                addLatencies(table, row, latencies(aws, etcd, 50, keys), run, cpu);
             }
+        }
+    }
+
+    private static TextTable measureResync() throws Exception {
+        TextTable table = new TextTable(RESYNC_COLUMNS);
+        // The simulated AWS and the client of etcd run in this JVM, and would slow down the first row.
+        addResync(new TextTable(RESYNC_COLUMNS), "warm-up", ToolRunner.bundled("lbmanager"), 150);
+        for (Map.Entry<String, ToolRunner> way : ToolRunner.ways("lbmanager").entrySet()) {
+            addResync(table, way.getKey(), way.getValue(), 350);
         }
         try (EtcdServer etcd = EtcdServer.start();
                 StandInElb aws = StandInElb.start()) {
