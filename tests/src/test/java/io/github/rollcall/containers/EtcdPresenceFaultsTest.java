@@ -139,7 +139,8 @@ class EtcdPresenceFaultsTest extends EtcdPresenceScene {
             assertThat(run.exit()).as("%s", run).isEqualTo(77);
             assertThat(run.err())
                     .contains(": run this as root or in the socket's group")
-                    .doesNotContain("retrying");
+                    // On a busy machine, the first request to etcd can time out.
+                    .doesNotContainPattern("(?m)^(?!etcd: ).*retrying");
         }
     }
 
