@@ -90,6 +90,7 @@ public final class EtcdProxy implements AutoCloseable {
     private final Set<ServerCall<byte[], byte[]>> watches = ConcurrentHashMap.newKeySet();
     private final CountDownLatch held = new CountDownLatch(1);
     private volatile boolean mute;
+    private volatile String subject = "";
 
     private EtcdProxy(URI etcd, InetSocketAddress address) {
         this.etcd = etcd;
@@ -127,6 +128,12 @@ public final class EtcdProxy implements AutoCloseable {
     /** Where it listens; for {@code ETCDCTL_ENDPOINTS}. */
     public URI url() {
         return URI.create("http://127.0.0.1:" + server.getPort());
+    }
+
+    /** Limits the faults of unary calls to the requests that contain this text, because concurrent requests arrive in any order. */
+    public EtcdProxy onlyFor(String text) {
+        subject = text;
+        return this;
     }
 
     /** Passes the next request to a path on, before anything else that is told of it. */
@@ -272,10 +279,9 @@ public final class EtcdProxy implements AutoCloseable {
                 passed.put(key, headers.get(key));
             }
         }
-        Fault fault = next(path);
         call.sendHeaders(new Metadata());
         call.request(STREAMS.contains(path) ? 1 : 2);
-        return STREAMS.contains(path) ? new Stream(call, passed, path, fault) : new Unary(call, passed, path, fault);
+        return STREAMS.contains(path) ? new Stream(call, passed, path, next(path)) : new Unary(call, passed, path);
     }
 
     private ClientCall<byte[], byte[]> passOn(ServerCall<byte[], byte[]> call, Metadata headers) {
@@ -317,14 +323,12 @@ public final class EtcdProxy implements AutoCloseable {
         private final ServerCall<byte[], byte[]> call;
         private final Metadata headers;
         private final String path;
-        private final Fault fault;
         private byte[] body;
 
-        Unary(ServerCall<byte[], byte[]> call, Metadata headers, String path, Fault fault) {
+        Unary(ServerCall<byte[], byte[]> call, Metadata headers, String path) {
             this.call = call;
             this.headers = headers;
             this.path = path;
-            this.fault = fault;
         }
 
         @Override
@@ -334,6 +338,7 @@ public final class EtcdProxy implements AutoCloseable {
 
         @Override
         public void onHalfClose() {
+            Fault fault = new String(body, StandardCharsets.UTF_8).contains(subject) ? next(path) : Request::done;
             try {
                 done(call, fault.on(this::passed));
             } catch (InterruptedException e) {

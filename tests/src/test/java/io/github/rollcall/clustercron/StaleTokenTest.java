@@ -91,8 +91,7 @@ class StaleTokenTest extends JobScene {
 
     @Test
     void theCheckDoesNotTakeAStaleTokenForARoleThatIgnoresPauses() {
-        // These are the reads of the quorum, before and after the login, and of the slots.
-        proxy.pass("kv/range").pass("kv/range").pass("kv/range");
+        proxy.onlyFor("/paused");
         keepTheTokenStale();
 
         CheckReport report =
