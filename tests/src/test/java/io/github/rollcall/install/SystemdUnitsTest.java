@@ -112,9 +112,14 @@ class SystemdUnitsTest {
     void bothUnitsOfElbPresenceMarkAFinalStopAlike() throws IOException {
         assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop").stream()
                         .map(word -> word.replaceFirst("state=.* != active ]", "false")))
-                .endsWith(UnitFile.shipped("server-with-presence.service")
-                        .words("ExecStop")
-                        .toArray(String[]::new));
+                .endsWith(UnitFile.serverTakeTurns().words("ExecStop").toArray(String[]::new));
+    }
+
+    /** The server's own user can often change its variables, and a program that runs as root would obey LD_PRELOAD. */
+    @Test
+    void theUnitOfAServerRunsNoCommandAsRoot() throws IOException {
+        assertThat(UnitFile.shipped("server-with-presence.service").text())
+                .doesNotContainPattern("(?m)^Exec\\w+=[-@:]*[+!]");
     }
 
     @Test

@@ -21,6 +21,11 @@ public record UnitFile(String text) {
         return new UnitFile(Files.readString(ToolRunner.root().resolve("examples/systemd/" + name)));
     }
 
+    /** Returns the drop-in that {@code server-with-presence} needs for {@code --take-turns}. */
+    public static UnitFile serverTakeTurns() throws IOException {
+        return new UnitFile(Files.readString(ToolRunner.root().resolve("examples/drop-ins/server-take-turns.conf")));
+    }
+
     /** Returns the words of all lines with this setting. */
     List<String> words(String setting) {
         return text.replace("\\\n", " ")

@@ -16,7 +16,8 @@ final class TurnUnitCheck {
             return Finding.warning(
                     unit.name() + " cannot tell a restart from a stop, so a stop or a shutdown also waits for its turn,"
                             + " and the last host stays registered",
-                    "use the unit of this version, or copy its lines that contain " + SystemdStop.MARK + SECTION);
+                    "use the elb-presence@.service of this version, or add the drop-in for a unit that runs the server;"
+                            + " see docs/elb-presence-reference.md#the-units");
         }
         // systemd accepts the notifications of these types even without NotifyAccess=.
         if (!last(unit, "Type").startsWith("notify")

@@ -35,7 +35,9 @@ class UnitMistakesTest implements Systemd {
             String text =
                     Files.readString(ToolRunner.root().resolve("examples/systemd/" + name.replaceFirst("@\\w+", "@")));
             return UnitFile.parse(
-                    name, text + "\n# /etc/systemd/system/" + name + ".d/override.conf\n" + dropIn.replace('|', '\n'));
+                    name,
+                    text + "\n# /etc/systemd/system/" + name + ".d/override.conf\n"
+                            + dropIn.replaceAll("(?<!\\|)\\|(?!\\|)", "\n"));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -59,13 +61,17 @@ class UnitMistakesTest implements Systemd {
     @ParameterizedTest
     @CsvSource({
         "elb-presence@nginx.service, '', ok, only a restart",
-        "server-with-presence.service, [Service]|ExecStop=/bin/true, ok, only a restart",
-        "server-with-presence.service, [Service]|Type=simple, ok, only a restart",
+        "server-with-presence.service, '', warning, cannot tell a restart from a stop",
+        "server-with-presence.service, TURNS|ExecStop=/bin/true, ok, only a restart",
+        "server-with-presence.service, TURNS|Type=simple, ok, only a restart",
         "elb-presence@nginx.service, [Service]|ExecStop=|ExecStop=/bin/true, warning, cannot tell a restart from a stop",
-        "server-with-presence.service, [Service]|Type=simple|NotifyAccess=none, warning, ignores notifications"
+        "server-with-presence.service, TURNS|Type=simple|NotifyAccess=none, warning, ignores notifications"
     })
-    void aUnitThatCannotTakeTurnsIsAWarning(String unit, String dropIn, String result, String detail) {
-        Finding finding = TurnUnitCheck.of(example(unit, dropIn));
+    void aUnitThatCannotTakeTurnsIsAWarning(String unit, String dropIn, String result, String detail)
+            throws IOException {
+        String turns = Files.readString(ToolRunner.root().resolve("examples/drop-ins/server-take-turns.conf"));
+
+        Finding finding = TurnUnitCheck.of(example(unit, dropIn.replace("TURNS", turns)));
 
         assertThat(finding.result()).hasToString(result);
         assertThat(finding.detail()).contains(detail);

@@ -6,6 +6,7 @@ import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.TrafficBalancer;
+import io.github.rollcall.install.UnitFile;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -212,6 +213,9 @@ class TakeTurnsBootTest extends BootScene {
                 // With this delay, a reload always lasts longer than the pause between two notifications.
                 .program("/etc/systemd/system-generators/slow", "#!/bin/sh\n[ ! -e /run/slow ] || sleep 2\n")
                 .write("/etc/systemd/system/" + unit + ".service.d/short.conf", "[Service]\nTimeoutStopSec=20s\n")
+                .write(
+                        "/etc/systemd/system/" + SERVER_UNIT + ".service.d/server-take-turns.conf",
+                        UnitFile.serverTakeTurns().text())
                 .write("/etc/default/elb-presence-nginx", settings + "OPTIONS=--take-turns\n")
                 .write(
                         "/etc/default/" + SERVER_UNIT,
