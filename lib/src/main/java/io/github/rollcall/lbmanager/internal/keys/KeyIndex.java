@@ -176,7 +176,7 @@ public final class KeyIndex {
             if (revision == PrefixWatcher.DELETED) {
                 revisions.remove(folder.concat(name));
             } else {
-                revisions.put(folder, name, revision);
+                ReportedKeys.share(revisions, folder, name, revision);
             }
         }
 
