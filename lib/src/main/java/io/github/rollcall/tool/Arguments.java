@@ -1,11 +1,13 @@
 package io.github.rollcall.tool;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -53,10 +55,9 @@ final class Arguments {
         return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
     }
 
-    /** Gives Go-style flags such as {@code -prefix} their second dash, and removes repeated flags and trailing carriage returns. */
+    /** Gives Go-style flags such as {@code -prefix} their second dash, and removes trailing carriage returns. */
     String[] normalize(String... args) {
         List<String> words = new ArrayList<>();
-        RepeatedFlags repeated = new RepeatedFlags(options);
         int positionals = 0;
         boolean acceptsOptions = true;
         int i = 0;
@@ -70,7 +71,7 @@ final class Arguments {
                 words.add(word);
             } else if (acceptsOptions && looksLikeOption(word)) {
                 String option = !isKnown(word) && options.containsKey("-" + name(word)) ? "-" + word : word;
-                repeated.remove(option, clusterEnd(option)).ifPresent(words::add);
+                words.add(option);
                 if (takesNextWord(option) && i + 1 < args.length) {
                     words.add(withoutCarriageReturn(args[++i]));
                 }
@@ -85,6 +86,46 @@ final class Arguments {
         }
         words.addAll(List.of(args).subList(i, args.length));
         return words.toArray(String[]::new);
+    }
+
+    /** Removes repeated flags from a command line in which each option follows its own command or subcommand. */
+    static String[] withoutRepeatedFlags(CommandSpec command, String... args) {
+        Arguments own = ofCommand(command);
+        RepeatedFlags repeated = new RepeatedFlags(own.options);
+        List<String> words = new ArrayList<>();
+        int i = 0;
+        while (i < args.length && !args[i].equals("--")) {
+            String word = args[i++];
+            if (looksLikeOption(word)) {
+                repeated.remove(word, own.clusterEnd(word)).ifPresent(words::add);
+                if (own.takesNextWord(word) && i < args.length) {
+                    words.add(args[i++]);
+                }
+                continue;
+            }
+            words.add(word);
+            Optional<CommandSpec> next = subcommand(command, word);
+            if (next.isPresent()) {
+                words.addAll(List.of(withoutRepeatedFlags(next.get(), Arrays.copyOfRange(args, i, args.length))));
+                return words.toArray(String[]::new);
+            }
+            if (own.commandIndex.isPresent()) {
+                break;
+            }
+        }
+        words.addAll(List.of(args).subList(i, args.length));
+        return words.toArray(String[]::new);
+    }
+
+    /** Also searches the parents, because picocli can accept several subcommands in one command line. */
+    private static Optional<CommandSpec> subcommand(CommandSpec command, String word) {
+        for (CommandSpec parent = command; parent != null; parent = parent.parent()) {
+            CommandLine found = parent.subcommands().get(word);
+            if (found != null) {
+                return Optional.of(found.getCommandSpec());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the first argument that looks like an option but is none, including any value that is attached to it. */

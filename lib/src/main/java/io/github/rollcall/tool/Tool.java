@@ -133,7 +133,9 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
                 .setParameterExceptionHandler(
                         (mistake, all) -> misused(mistake.getCommandLine(), UsageErrors.describe(mistake, all)))
                 .setExecutionExceptionHandler((thrown, failed, parsed) -> failed(thrown, failed))
-                .execute(Subcommands.arrange(command, Arguments.ofTool(command).normalize(args)));
+                .execute(Arguments.withoutRepeatedFlags(
+                        command,
+                        Subcommands.arrange(command, Arguments.ofTool(command).normalize(args))));
     }
 
     /**

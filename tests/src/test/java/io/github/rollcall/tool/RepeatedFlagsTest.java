@@ -15,6 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -65,7 +66,8 @@ class RepeatedFlagsTest {
 
     private static List<String> parse(String commandLine) {
         CommandLine line = new CommandLine(new Sample()).setStopAtPositional(true);
-        return line.parseArgs(Arguments.ofTool(line.getCommandSpec()).normalize(commandLine.split(" ")))
+        String[] words = Arguments.ofTool(line.getCommandSpec()).normalize(commandLine.split(" "));
+        return line.parseArgs(Arguments.withoutRepeatedFlags(line.getCommandSpec(), words))
                 .originalArgs();
     }
 
@@ -90,6 +92,41 @@ class RepeatedFlagsTest {
             """)
     void aRepeatedFlagCountsOnce(String commandLine, String parsed) {
         assertThat(String.join(" ", parse(commandLine))).isEqualTo(parsed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "clean -f -f, clean -f",
+        "apply -f a -f b, apply -f a -f b",
+        "clean -f clean -f, clean -f clean -f",
+        "clean -f all -f -f, clean -f all -f",
+        "exec -f rm -f -f, exec -f rm -f -f"
+    })
+    void eachSubcommandHasItsOwnFlags(String commandLine, String parsed) {
+        CommandSpec root = CommandSpec.create()
+                .addSubcommand("clean", withFlag().addSubcommand("all", withFlag()))
+                .addSubcommand(
+                        "apply",
+                        CommandSpec.create()
+                                .addOption(OptionSpec.builder("-f")
+                                        .type(String[].class)
+                                        .build()))
+                .addSubcommand(
+                        "exec",
+                        withFlag()
+                                .addPositional(PositionalParamSpec.builder()
+                                        .paramLabel(Tool.COMMAND)
+                                        .index("0..*")
+                                        .type(String[].class)
+                                        .build()));
+
+        assertThat(String.join(" ", Arguments.withoutRepeatedFlags(root, commandLine.split(" "))))
+                .isEqualTo(parsed);
+    }
+
+    private static CommandSpec withFlag() {
+        return CommandSpec.create()
+                .addOption(OptionSpec.builder("-f").type(boolean.class).build());
     }
 
     @Test
@@ -125,7 +162,7 @@ class RepeatedFlagsTest {
             for (OptionSpec option : command.options()) {
                 if (option.typeInfo().isBoolean() && !option.isMultiValue()) {
                     String flag = option.longestName();
-                    assertThat(Arguments.ofTool(root).normalize(flag, flag))
+                    assertThat(Arguments.withoutRepeatedFlags(command, flag, flag))
                             .as(command.qualifiedName())
                             .containsExactly(flag);
                 }
