@@ -350,7 +350,7 @@ public final class PrefixWatcher {
             return false;
         }
         lastContact = Instant.now();
-        KeyRevisions changes = new KeyRevisions();
+        Map<String, Long> changes = new TreeMap<>();
         // The revision in the header is ahead of the events while a watch catches up.
         long last = reported;
         for (WatchEvent event : response.getEvents()) {
@@ -362,17 +362,16 @@ public final class PrefixWatcher {
             }
         }
         if (!changes.isEmpty()) {
-            changed.accept(new ReportedKeys(changes));
-            changes.visitAll(this::remember);
+            changed.accept(Collections.unmodifiableMap(changes));
+            changes.forEach(this::remember);
         }
         state = new EtcdState(state.cluster(), Math.max(state.revision(), last), state.at());
         reported = last;
         return true;
     }
 
-    private void remember(String folder, String name, long revision) {
-        String key = folder.concat(name);
-        Long previous = revision == DELETED ? known.remove(key) : known.put(folder, name, revision);
+    private void remember(String key, long revision) {
+        Long previous = revision == DELETED ? known.remove(key) : known.put(key, revision);
         checksum -= previous == null ? 0 : KeyChecksum.hash(key, previous);
         checksum += revision == DELETED ? 0 : KeyChecksum.hash(key, revision);
     }
