@@ -1,8 +1,9 @@
 ---
 # Restarts nginx on one host at a time, and stops at a host that does not return to its load balancers:
 #   ansible-playbook -i inventory examples/ansible/restart.yml
-# Use it for a new release or configuration. The control node needs the AWS CLI. For another target group, add -e target_group=NAME.
-# For a classic load balancer, set count_healthy to a command that prints the number of instances in service.
+# Use it for a new release or configuration. To require another healthy target before each restart, add -e restart_target_group=NAME.
+# That needs the AWS CLI on the control node. For a classic load balancer, set restart_count_healthy to a command that prints
+# the number of instances in service.
 - name: Restart nothing while a host is still out after an earlier failure
   hosts: all
   any_errors_fatal: true
@@ -18,17 +19,17 @@
   serial: 1
   become: true
   gather_facts: false
-  vars:
-    target_group: web
-    count_healthy: >-
-      aws elbv2 describe-target-health --query "length(TargetHealthDescriptions[?TargetHealth.State=='healthy'])"
-      --target-group-arn "$(aws elbv2 describe-target-groups --names {{ target_group | quote }}
-      --query 'TargetGroups[0].TargetGroupArn' --output text)"
   tasks:
     - name: Require another healthy target
-      ansible.builtin.shell: "{{ count_healthy }}"
+      when: restart_target_group is defined or restart_count_healthy is defined
+      vars:
+        ansible_become: false
+        count_targets: >-
+          aws elbv2 describe-target-health --query "length(TargetHealthDescriptions[?TargetHealth.State=='healthy'])"
+          --target-group-arn "$(aws elbv2 describe-target-groups --names {{ restart_target_group | default('') | quote }}
+          --query 'TargetGroups[0].TargetGroupArn' --output text)"
+      ansible.builtin.shell: "{{ restart_count_healthy | default(count_targets) }}"
       delegate_to: localhost
-      become: false
       register: healthy
       changed_when: false
       failed_when: healthy.rc != 0 or healthy.stdout | int < 2

@@ -111,10 +111,12 @@ class OtherMethodsBootTest extends WebScene {
                 .isEqualTo("active\n");
 
         String server = mainPid("nginx");
-        String restart = play.replace("site.yml", "restart.yml") + " -e '{\"count_healthy\": \"echo %d\"}'";
-        assertThat(guest.run(restart.formatted(1)).out()).containsPattern("Require another healthy target.*\nfatal");
+        String restart = play.replace("site.yml", "restart.yml");
+        assertThat(guest.run(restart + " -e '{\"restart_count_healthy\": \"echo 1\"}'")
+                        .out())
+                .containsPattern("Require another healthy target.*\nfatal");
         assertThat(mainPid("nginx")).isEqualTo(server);
-        assertThat(guest.sh(restart.formatted(2) + " >&2; systemctl is-active " + UNIT))
+        assertThat(guest.sh(restart + " >&2; systemctl is-active " + UNIT))
                 .as("a restart of nginx continues with the next host when this one is in service again")
                 .isEqualTo("active\n");
         assertThat(mainPid("nginx")).isNotEqualTo(server);
