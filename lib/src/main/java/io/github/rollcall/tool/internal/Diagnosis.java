@@ -68,8 +68,13 @@ public final class Diagnosis {
 
     /** Returns a failure with the same exit code, cause and facts, whose message starts with a subject and a colon. */
     public static RollcallException prefixed(String subject, RollcallException failure) {
-        RollcallException result =
-                new RollcallException(failure.exit(), subject + ": " + failure.getMessage(), failure.getCause());
+        return withFactsOf(
+                failure,
+                new RollcallException(failure.exit(), subject + ": " + failure.getMessage(), failure.getCause()));
+    }
+
+    /** Copies the facts of a failure to a result whose message ends with that failure's message, and returns the result. */
+    public static RollcallException withFactsOf(RollcallException failure, RollcallException result) {
         remedy(failure).ifPresent(remedy -> result.addSuppressed(new Remedy(remedy)));
         return isNoConnection(failure) ? noConnection(result) : result;
     }

@@ -2,6 +2,7 @@ package io.github.rollcall.check.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
@@ -49,6 +50,13 @@ class RemediesTest {
                 .isEqualTo(Finding.failed(ExitCode.CONFIG, "cannot list: no bucket", "create it"));
         assertThat(Diagnosis.isNoConnection(Diagnosis.prefixed("cannot list", Diagnosis.noConnection("late", null))))
                 .isTrue();
+    }
+
+    @Test
+    void aNodeThatWaitsForAnUnreachableStoreGetsTheNetworkRemedy() {
+        Decision.Halt wait = Decision.halt("no cluster is founded", Diagnosis.noConnection("timed out", null));
+
+        assertThat(Finding.failed(wait.failure()).remedy()).contains("security groups");
     }
 
     @Test

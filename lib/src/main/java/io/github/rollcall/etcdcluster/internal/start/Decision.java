@@ -4,7 +4,9 @@ import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -144,10 +146,18 @@ public sealed interface Decision {
         RollcallException failure();
     }
 
-    /** Wait for a fault that may be temporary. */
-    record Wait(String reason, int exit) implements Halt {
+    /**
+     * Wait for a fault that may be temporary.
+     *
+     * @param origin the failure with whose message the reason ends, if any
+     */
+    record Wait(String reason, int exit, Optional<RollcallException> origin) implements Halt {
         public Wait(String reason) {
             this(reason, ExitCode.TEMPORARY);
+        }
+
+        public Wait(String reason, int exit) {
+            this(reason, exit, Optional.empty());
         }
 
         @Override
@@ -157,7 +167,8 @@ public sealed interface Decision {
 
         @Override
         public RollcallException failure() {
-            return new RollcallException(exit, reason);
+            RollcallException failure = new RollcallException(exit, reason);
+            return origin.map(other -> Diagnosis.withFactsOf(other, failure)).orElse(failure);
         }
     }
 
@@ -220,7 +231,7 @@ public sealed interface Decision {
     /** Returns a wait after a transient failure, and otherwise a refusal with the failure's remedy. */
     static Halt halt(String subject, RollcallException failure) {
         return failure.isTransient()
-                ? new Wait(subject + ": " + failure.getMessage(), failure.exit())
+                ? new Wait(subject + ": " + failure.getMessage(), failure.exit(), Optional.of(failure))
                 : new Refuse(subject + ": " + failure.problem(), failure.remedy(), failure.exit());
     }
 

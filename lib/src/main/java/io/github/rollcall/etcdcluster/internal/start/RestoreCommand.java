@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster.internal.start;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public record RestoreCommand(String program, EtcdVersion version) {
 
     private static final EtcdVersion V3_5 = new EtcdVersion(3, 5, 0);
     private static final EtcdVersion V3_6 = new EtcdVersion(3, 6, 0);
+    private static final String INSTALL = "install it, also in the user data or the image";
 
     /**
      * Finds the program on the PATH. If etcd is on the PATH, the program must have the same minor version, because it writes the
@@ -45,11 +47,13 @@ public record RestoreCommand(String program, EtcdVersion version) {
                 .orElse("etcdutl (or etcdctl for etcd 3.4)");
         boolean isTemporary = problems.stream().anyMatch(RollcallException::isTransient);
         String reason = problems.isEmpty()
-                ? "install it, also in the user data or the image"
+                ? INSTALL
                 : problems.stream().map(Throwable::getMessage).collect(Collectors.joining("; "));
-        throw new RollcallException(
-                isTemporary ? ExitCode.TEMPORARY : ExitCode.CONFIG,
-                "a restore needs " + needed + " on the PATH; " + reason);
+        throw Diagnosis.mayEndWith(
+                new RollcallException(
+                        isTemporary ? ExitCode.TEMPORARY : ExitCode.CONFIG,
+                        "a restore needs " + needed + " on the PATH; " + reason),
+                INSTALL);
     }
 
     /** Throws a configuration error if the backup was taken from a newer minor version of etcd. */
