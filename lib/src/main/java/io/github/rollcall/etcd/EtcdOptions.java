@@ -1,6 +1,9 @@
 package io.github.rollcall.etcd;
 
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.OptionGroup;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.nio.file.Path;
@@ -71,15 +74,22 @@ public final class EtcdOptions extends OptionGroup {
                 .toList();
     }
 
+    private static RollcallException usage(String problem, String remedy) {
+        return Diagnosis.mayEndWith(usage(problem + "; " + remedy), remedy);
+    }
+
     private URI url(String source, String given) {
         String text = given.strip();
         String scheme = trust() == null && certificate() == null ? "http://" : "https://";
-        check(!text.contains("@"), source + " has a user or a password in a URL; use --user and ETCDCTL_PASSWORD");
+        if (text.contains("@")) {
+            throw usage(source + " has a user or a password in a URL", "use --user and ETCDCTL_PASSWORD");
+        }
         try {
             URI url = URI.create(text.contains("://") ? text : scheme + text);
             if (url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
-                throw usage(source + " has '" + text
-                        + "': a host name cannot contain '_'; use another name or the IP address");
+                throw usage(
+                        source + " has '" + text + "': a host name cannot contain '_'",
+                        "use another name or the IP address");
             }
             boolean isHttp = url.getHost() != null && url.getScheme().matches("https?");
             if (isHttp && url.getPort() == -1) {
@@ -113,14 +123,19 @@ public final class EtcdOptions extends OptionGroup {
 
     /** Name and password, or null where etcd wants none. */
     public PasswordAuthentication login() {
-        check(user == null || !user.contains(":"), "--user takes a name only; set the password in ETCDCTL_PASSWORD");
+        if (user != null && user.contains(":")) {
+            throw usage("--user takes a name only", "set the password in ETCDCTL_PASSWORD");
+        }
         String from = user != null ? user : variable("ETCDCTL_USER");
         if (from == null) {
             return null;
         }
         String[] both = from.split(":", 2);
         String password = both.length == 2 ? both[1] : variable("ETCDCTL_PASSWORD");
-        check(password != null, "no password for etcd user '" + both[0] + "': set ETCDCTL_PASSWORD");
+        if (password == null) {
+            throw Diagnosis.withRemedyAfterColon(
+                    ExitCode.USAGE, "no password for etcd user '" + both[0] + "'", "set ETCDCTL_PASSWORD", null);
+        }
         return new PasswordAuthentication(both[0], password.toCharArray());
     }
 

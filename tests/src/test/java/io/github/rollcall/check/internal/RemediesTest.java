@@ -60,6 +60,16 @@ class RemediesTest {
     }
 
     @Test
+    void aRefusalKeepsTheRemedyAndTheMessageOfItsFailure() {
+        RollcallException missing = RollcallException.withRemedy(ExitCode.CONFIG, "no bucket", "create it", null);
+
+        Decision.Halt refusal = Decision.halt("no cluster", Diagnosis.prefixed("cannot list", missing));
+
+        assertThat(refusal.reason()).isEqualTo("no cluster: cannot list: no bucket; create it");
+        assertThat(Finding.failed(refusal.failure()).remedy()).isEqualTo("create it");
+    }
+
+    @Test
     void aFailedConnectionGetsTheNetworkRemedyInAnyWording() {
         assertThat(ofWrapped(Diagnosis.noConnection("timed out", null)).remedy())
                 .contains("security groups");

@@ -230,9 +230,15 @@ public sealed interface Decision {
 
     /** Returns a wait after a transient failure, and otherwise a refusal with the failure's remedy. */
     static Halt halt(String subject, RollcallException failure) {
-        return failure.isTransient()
-                ? new Wait(subject + ": " + failure.getMessage(), failure.exit(), Optional.of(failure))
-                : new Refuse(subject + ": " + failure.problem(), failure.remedy(), failure.exit());
+        String reason = subject + ": " + failure.getMessage();
+        if (failure.isTransient()) {
+            return new Wait(reason, failure.exit(), Optional.of(failure));
+        }
+        return Diagnosis.remedy(failure)
+                .filter(remedy -> reason.endsWith("; " + remedy))
+                .map(remedy ->
+                        new Refuse(reason.substring(0, reason.lastIndexOf("; " + remedy)), remedy, failure.exit()))
+                .orElseGet(() -> new Refuse(reason, failure.exit()));
     }
 
     /** Returns a wait if the exit code is that of a transient failure, and a refusal otherwise. */
