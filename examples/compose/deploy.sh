@@ -115,7 +115,7 @@ refuse_if_compose_would_stop_anything() {
     case $preview in
       # A dry run fails at a post_start hook. By then, it has listed every replica that it would stop.
       *Container*Creating*"exec is not supported in dry-run mode"*) ;;
-      *) say "warning: cannot find out whether Compose would stop a replica: $preview" ;;
+      *) say "warning: cannot find out whether Compose would stop a replica: $preview"; no_pull= ;;
     esac
   stopped=$(echo "$preview" | sed -nE 's/.*Container ([^ ]+) +(Stopping|Recreate).*/\1/p' | sort -u | xargs)
   [ -z "$stopped" ] || fail "Compose would stop $stopped, probably to recreate a changed network; nothing was changed. \
@@ -310,6 +310,8 @@ elif command -v flock >/dev/null; then
   old=$(docker compose ps --quiet "$service")
 fi
 
+# A Compose that is too old for the preview may not know this option either.
+no_pull="--pull never"
 refuse_if_compose_would_stop_anything
 warn_about_skipped_jobs
 
@@ -353,7 +355,7 @@ if [ -n "$new" ]; then
   warn_about_gained_override
 fi
 # The first command has built or pulled the image.
-scale_up docker compose up --detach --no-build --pull never
+scale_up docker compose up --detach --no-build $no_pull
 
 # If an old and a new replica share /dev/shm, the marker would withdraw both.
 is_shared=
