@@ -181,7 +181,7 @@ public final class ElbPresenceCheck {
         }
         NoticeChecks.add(list, identity, leave, hooks);
         HookChecks.add(list, account, instance, hooks);
-        if (mode != Mode.DEREGISTER_ONLY) {
+        if (mode == Mode.DAEMON) {
             list.addOptional(
                     "other launch hooks",
                     account.and(instance, (clients, own) -> new OtherLaunchHooks(clients, own, hooks.launchHook())),

@@ -149,6 +149,16 @@ class ElbPresenceCheckTest {
     }
 
     @Test
+    void theCheckOfASingleRegistrationDoesNotReadLaunchHooks() {
+        aws.group("fleet").launchHook("deployment", HOUR);
+
+        CheckReport report =
+                CheckReport.of(check("--target-group", "api", "--register-only").run());
+
+        assertThat(report.checks()).isNotEmpty().noneMatch(row -> row.check().equals("other launch hooks"));
+    }
+
+    @Test
     void everyMistakeIsReportedInOneRun() {
         aws.targetGroup("idle").withoutListener().deregistrationDelay(Duration.ofMinutes(5));
         metadata.with(ZONE, "us-east-1f").with(VPC, "vpc-0ther");
