@@ -117,11 +117,11 @@ final class Arguments {
         return words.toArray(String[]::new);
     }
 
-    /** Also searches the parents, because picocli can accept several subcommands in one command line. */
+    /** Also searches each parent that accepts several subcommands in one command line. */
     private static Optional<CommandSpec> subcommand(CommandSpec command, String word) {
         for (CommandSpec parent = command; parent != null; parent = parent.parent()) {
             CommandLine found = parent.subcommands().get(word);
-            if (found != null) {
+            if (found != null && (parent.equals(command) || parent.subcommandsRepeatable())) {
                 return Optional.of(found.getCommandSpec());
             }
         }

@@ -98,13 +98,14 @@ class RepeatedFlagsTest {
     @CsvSource({
         "clean -f -f, clean -f",
         "apply -f a -f b, apply -f a -f b",
-        "clean -f clean -f, clean -f clean -f",
+        "apply clean -f a -f b, apply clean -f a -f b",
+        "clean all -f all -f, clean all -f all -f",
         "clean -f all -f -f, clean -f all -f",
         "exec -f rm -f -f, exec -f rm -f -f"
     })
     void eachSubcommandHasItsOwnFlags(String commandLine, String parsed) {
         CommandSpec root = CommandSpec.create()
-                .addSubcommand("clean", withFlag().addSubcommand("all", withFlag()))
+                .addSubcommand("clean", withFlag().subcommandsRepeatable(true).addSubcommand("all", withFlag()))
                 .addSubcommand(
                         "apply",
                         CommandSpec.create()
