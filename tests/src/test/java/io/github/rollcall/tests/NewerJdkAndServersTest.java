@@ -9,10 +9,13 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.platform.console.ConsoleLauncher;
 
 /** Runs a part of the tests a second time, beside all others, in a JVM of its own. */
@@ -22,6 +25,7 @@ class NewerJdkAndServersTest {
     private static final int THREADS = 2;
 
     @Test
+    @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void whatDependsOnTheJdkOrTheServersRunsOnNewerOnesToo() {
         boolean newerJdk = !ToolRunner.NEWEST_JDK.equals(Path.of(System.getProperty("java.home")));
         boolean newerServers = !Servers.areNewest() && Servers.newestAreThere();
@@ -55,7 +59,9 @@ class NewerJdkAndServersTest {
                 .args(tests.toArray(String[]::new))
                 .start(Path.of("").toAbsolutePath(), "");
 
-        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+        assertThat(run.exit(Duration.ofMinutes(Tier.size(30, 60))))
+                .as("%s", run)
+                .isZero();
         run.out().lines().filter(line -> line.contains("tests successful")).forEach(System.out::println);
     }
 }
