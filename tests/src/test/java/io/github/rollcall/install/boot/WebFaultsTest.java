@@ -29,6 +29,13 @@ class WebFaultsTest extends WebScene {
                 + delay + "\\n' >/etc/systemd/system/nginx.service.d/restart.conf; systemctl daemon-reload");
     }
 
+    /** With the recipe's option, the only host stays registered in a restart. The kill applies the change without a drain. */
+    private void stopTakingTurns() {
+        String tool = mainPid(UNIT);
+        guest.sh("sed -i s/--take-turns/--soft-drain/ /etc/default/elb-presence-nginx; kill -KILL " + tool);
+        awaitRestartOfTheTool(tool);
+    }
+
     private void awaitRestartOfTheTool(String earlierPid) {
         guest.eventually("elb-presence has been restarted", () -> !mainPid(UNIT).matches("0|" + earlierPid));
         awaitInService();
@@ -37,6 +44,7 @@ class WebFaultsTest extends WebScene {
     @Test
     void aLibraryUpdateRestartsNginxUnlessTheOperatorExcludesIt() throws Exception {
         bootTheRecipe();
+        stopTakingTurns();
         guest.sh("sh /run/rollcall.sh --package needrestart; " + UPDATE_LIBRARY);
         String tool = mainPid(UNIT);
         String nginx = mainPid("nginx");
@@ -97,6 +105,7 @@ class WebFaultsTest extends WebScene {
             assertThat(deregistrations()).as(() -> delay + guest.logs()).isZero();
         }
 
+        stopTakingTurns();
         guest.sh("systemctl restart nginx");
         assertThat(deregistrations()).as("an orderly restart").isOne();
         awaitInService();
