@@ -11,6 +11,8 @@ import io.github.rollcall.script.SimulatedScripts.Result;
 import io.github.rollcall.script.internal.Clients;
 import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +126,15 @@ class ForgottenMembersTest {
 
         assertThat(exits(0, rc -> rc.instances(api.arn()))).isEmpty();
         assertThat(world.aws.calls(StrictAws.ANY)).hasSize(before + 1);
+    }
+
+    /** A record that another user wrote is unreadable too, and it may concern any load balancer. */
+    @Test
+    void instancesDoesNotReportAnUnreadableRecord() throws IOException {
+        leaveOut("i-1");
+        Files.writeString(state.resolve(StrictAws.REGION).resolve("damaged.properties"), "port=");
+
+        assertThat(exits(0, rc -> rc.instances("tg/api"))).contains(OMITTED).hasLineCount(1);
     }
 
     @Test

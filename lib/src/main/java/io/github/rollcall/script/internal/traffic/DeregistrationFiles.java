@@ -19,17 +19,29 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Stores the records of one region, each in its own file, so that concurrent scripts never overwrite each other. A
  * folder that cannot be used causes a warning, because scripts also run on read-only file systems.
+ *
+ * @param unreadable receives a message for each file or folder that cannot be read
  */
 @NullMarked
-record DeregistrationFiles(Path folder) {
+record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
     private static final String SUFFIX = ".properties";
     private static final Log LOG = Log.of("rollcall");
+
+    DeregistrationFiles(Path folder) {
+        this(folder, LOG::warn);
+    }
+
+    /** Returns a view for a script that only lists members. An unreadable record may not concern it, and cron mails any output. */
+    DeregistrationFiles quiet() {
+        return new DeregistrationFiles(folder, LOG::debug);
+    }
 
     List<Deregistration> all() {
         if (!Files.isDirectory(folder)) {
@@ -41,7 +53,7 @@ record DeregistrationFiles(Path folder) {
                     .sorted(Comparator.comparing(Deregistration::key))
                     .toList();
         } catch (IOException e) {
-            LOG.warn("cannot read which members are out: " + folder + ": " + RollcallException.reason(e));
+            unreadable.accept("cannot read which members are out: " + folder + ": " + RollcallException.reason(e));
             return List.of();
         }
     }
@@ -103,7 +115,7 @@ record DeregistrationFiles(Path folder) {
         return folder.resolve(Digests.of(key, 24) + SUFFIX);
     }
 
-    private static Optional<Deregistration> read(Path file) {
+    private Optional<Deregistration> read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             Properties fields = new Properties();
             fields.load(in);
@@ -127,7 +139,7 @@ record DeregistrationFiles(Path folder) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException | DateTimeException e) {
             String reason = e instanceof IOException failure ? RollcallException.reason(failure) : e.getMessage();
-            LOG.warn(file + " is ignored, so a member may be out of service unnoticed: " + reason);
+            unreadable.accept(file + " is ignored, so a member may be out of service unnoticed: " + reason);
             return Optional.empty();
         }
     }

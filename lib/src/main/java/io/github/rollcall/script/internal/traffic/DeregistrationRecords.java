@@ -233,17 +233,21 @@ final class DeregistrationRecords {
 
     /** Returns the records of members that should have been put back, and that no script is working on. It makes no request. */
     List<Deregistration> overdue() {
-        return files().all().stream()
-                .filter(record -> !record.isHeld())
-                .filter(record -> record.isTemporary()
-                        ? !MemberLocks.isTaken(folder(), record.key())
-                        : life.isObserved() && isFromAnEarlierRun(record))
-                .toList();
+        return files().all().stream().filter(this::isOverdue).toList();
     }
 
-    /** Returns the records of {@code takeOut(instance)}. It makes no request. */
-    List<Deregistration> held() {
-        return files().all().stream().filter(Deregistration::isHeld).toList();
+    boolean isOverdue(Deregistration record) {
+        if (record.isHeld()) {
+            return false;
+        }
+        return record.isTemporary()
+                ? !MemberLocks.isTaken(folder(), record.key())
+                : life.isObserved() && isFromAnEarlierRun(record);
+    }
+
+    /** Returns the records that can be read, and does not warn about the others. It makes no request. */
+    List<Deregistration> readable() {
+        return files().quiet().all();
     }
 
     /** Returns true if the member is not in service and its instance still exists, given the members of its load balancer. */

@@ -28,15 +28,17 @@ final class OmittedMembers {
 
     /** Takes the normalized name of a load balancer, and the IDs that {@code instances} returns for it. */
     void afterListing(String balancer, List<String> ids) {
-        Predicate<Deregistration> isOmitted = record -> BalancerName.selects(balancer, record)
-                && !ids.contains(record.member().id());
-        records.overdue().stream().filter(isOmitted).forEach(this::warn);
-        records.held().stream().filter(isOmitted).forEach(held::add);
+        List<Deregistration> omitted = records.readable().stream()
+                .filter(record -> BalancerName.selects(balancer, record))
+                .filter(record -> !ids.contains(record.member().id()))
+                .toList();
+        omitted.stream().filter(records::isOverdue).forEach(this::warn);
+        omitted.stream().filter(Deregistration::isHeld).forEach(held::add);
     }
 
     void beforeHolding(Deregistration.Owner owner) {
         if (!held.isEmpty()) {
-            records.held().stream()
+            records.readable().stream()
                     .filter(record -> held.contains(record) && !record.belongsTo(owner))
                     .forEach(this::warn);
         }
