@@ -178,16 +178,17 @@ final class PresenceDaemon implements Participant {
     @Override
     public void awaitTurn(Period period) {
         try {
+            // systemd skips ExecStop= for a unit that is still starting, so its stop would look like a restart.
             boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
-            if (timing.takeTurns && shutdown.signal().isPresent()) {
+            if (timing.takeTurns && isReady && shutdown.signal().isPresent()) {
                 TurnWait wait = new TurnWait(
                         targets,
                         timing,
-                        new SystemdStop(monitoring, timing.variables()),
+                        new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot),
                         period.orUntil(() -> !isServing()),
                         this::start,
                         text -> turnWait = Optional.of(text));
-                turn = isReady ? wait.run() : wait.runBeforeReady();
+                turn = wait.run();
             }
         } finally {
             turnWait = Optional.empty();
@@ -223,9 +224,7 @@ final class PresenceDaemon implements Participant {
         routes.stream()
                 .filter(route -> taken.deregistered().contains(route.target()))
                 .forEach(TargetRoute::noteDeregistration);
-        routes.stream()
-                .filter(route -> !taken.omitted().contains(route.target()))
-                .forEach(found);
+        routes.stream().filter(route -> !taken.kept().contains(route.target())).forEach(found);
     }
 
     @Override

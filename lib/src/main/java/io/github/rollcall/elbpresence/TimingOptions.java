@@ -4,6 +4,7 @@ import io.github.rollcall.lifecycle.internal.LeavePolicy;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.StartupPatience;
 import io.github.rollcall.tool.internal.UnitDefault;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public final class TimingOptions extends OptionGroup {
 
     /** This covers a peer that stays out for AWS's default deregistration delay, and its health checks. */
     private static final Duration TURN_PATIENCE = Duration.ofMinutes(10);
+
+    /** The unit's marks are below this folder. Tests replace it. */
+    Path fileSystemRoot = Path.of("/");
 
     @Option(
             names = "--wait",

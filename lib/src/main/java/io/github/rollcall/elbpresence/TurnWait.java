@@ -28,10 +28,10 @@ final class TurnWait {
     /**
      * The end of the wait.
      *
-     * @param omitted the targets that need no departure, because the host stays registered or has left them in an outage
+     * @param kept the targets in which the host stays registered
      * @param deregistered the targets that have just accepted its deregistration
      */
-    record Turn(Set<Target> omitted, Set<Target> deregistered) {}
+    record Turn(Set<Target> kept, Set<Target> deregistered) {}
 
     /** The hosts of a fleet spread their requests over this part of a slot. */
     private static final int JITTER_MILLIS = 2_000;
@@ -111,21 +111,9 @@ final class TurnWait {
                     period.since(start));
             return Optional.empty();
         }
-        turn.get().omitted.forEach(target -> target.log()
+        turn.get().kept.forEach(target -> target.log()
                 .info("no other host is known to be healthy, so the instance stays registered"));
         return turn;
-    }
-
-    /**
-     * Replaces {@link #run} for a daemon that has not become ready. systemd skips {@code ExecStop=} during a start, so this stop may be
-     * final. The host therefore neither waits nor stays registered. In an outage, it only skips the drain.
-     */
-    Optional<Turn> runBeforeReady() {
-        boolean areResolved = targets.stream().allMatch(each -> each.target().member() != null);
-        if (period.isOver() || !areResolved || turnInOutage(read(0)).isEmpty()) {
-            return Optional.empty();
-        }
-        return deregister(targets).map(done -> new Turn(done, Set.of()));
     }
 
     /** Returns the verdicts of the targets that respond in time. */
@@ -135,12 +123,17 @@ final class TurnWait {
         return verdicts;
     }
 
-    /** If no target has a healthy host, a wait or a drain would only delay the repair. */
+    /**
+     * If no target has a healthy host, a wait or a drain would only delay the repair. A stop that may be final must still deregister
+     * and drain, because a load balancer without healthy targets can send requests to all of them.
+     */
     private Optional<Turn> turnInOutage(Map<TargetTurn, Verdict> verdicts) {
-        if (period.isOver() || !targets.stream().allMatch(target -> verdicts.get(target) == Verdict.OUTAGE)) {
+        if (period.isOver()
+                || !systemd.isRestart()
+                || !targets.stream().allMatch(target -> verdicts.get(target) == Verdict.OUTAGE)) {
             return Optional.empty();
         }
-        log.info("no host is healthy, so the stop does not wait for a turn or a drain");
+        log.info("no host is healthy, so the restart does not wait for a turn or a drain");
         return Optional.of(new Turn(asSet(targets), Set.of()));
     }
 

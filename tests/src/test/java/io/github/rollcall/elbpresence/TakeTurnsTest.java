@@ -14,13 +14,16 @@ import io.github.rollcall.harness.aws.SimulatedPresence;
 import io.github.rollcall.harness.aws.SimulatedPresence.Run;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +43,10 @@ class TakeTurnsTest {
     private final ScalingInstance instance =
             aws.group("web").terminationHook("drain", ofMinutes(2)).instance(ID);
     private Duration signalled;
+    private UnaryOperator<SimulatedPresence> supervisor = UnaryOperator.identity();
+
+    @TempDir
+    private Path root;
 
     @AfterEach
     void close() {
@@ -47,7 +54,9 @@ class TakeTurnsTest {
     }
 
     private Run serve(String options) {
-        Run run = new SimulatedPresence(time, aws, options.strip()).daemon(instance);
+        Run run = supervisor
+                .apply(new SimulatedPresence(time, aws, options.strip()))
+                .daemon(instance);
         time.sleep(ofSeconds(61));
         signalled = time.elapsed();
         return run;
@@ -67,6 +76,12 @@ class TakeTurnsTest {
                     .isTrue();
             assertThat(run.exitCode()).isZero();
         });
+    }
+
+    private String restartInShippedUnit(String options, Consumer<Run> beforeSignal) {
+        ShippedUnit unit = new ShippedUnit(root);
+        supervisor = unit::runs;
+        return restart(options, beforeSignal.andThen(run -> unit.reportRestart()));
     }
 
     private long secondsUntilExit() {
@@ -168,18 +183,31 @@ class TakeTurnsTest {
     void inAnOutageTheHostRestartsAtOnceAndStaysRegistered() {
         Balancer old = aws.classic("old");
 
-        String log = restart(TURNS + " --elb old --linger 2m", run -> failEverywhere(api, old));
+        String log = restartInShippedUnit(TURNS + " --elb old --linger 2m", run -> failEverywhere(api, old));
 
         assertThat(secondsUntilExit()).isZero();
         assertThat(List.of(api.state(ID), old.state(ID))).containsOnly(State.UNHEALTHY);
         assertThat(log).contains("no host is healthy", "stays registered").doesNotContain("waiting for its turn");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void inAnOutageAStopThatNoUnitReportsAsARestartDrains(boolean isUnderSystemd) {
+        if (isUnderSystemd) {
+            supervisor = new ShippedUnit(root)::runs;
+        }
+
+        restart(TURNS, run -> failEverywhere(api));
+
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+        assertThat(secondsUntilExit()).isBetween(44L, 46L);
+    }
+
     @Test
     void anOutageThatAppearsDuringTheWaitEndsIt() {
         api.with(LATER).failHealthChecks(LATER);
 
-        restart(TURNS, run -> time.after(ofSeconds(20), () -> api.failHealthChecks(ID)));
+        restartInShippedUnit(TURNS, run -> time.after(ofSeconds(20), () -> api.failHealthChecks(ID)));
 
         assertThat(secondsUntilExit()).isBetween(29L, 30L);
         assertThat(aws.calls(DEREGISTER)).isEmpty();
@@ -189,7 +217,7 @@ class TakeTurnsTest {
     void anOutageInOneTargetDoesNotSkipTheDrainOfAnother() {
         Balancer shared = aws.targetGroup("shared").with(EARLIER);
 
-        restart(TURNS + ",shared", run -> failEverywhere(api));
+        restartInShippedUnit(TURNS + ",shared", run -> failEverywhere(api));
 
         assertThat(secondsUntilExit()).isGreaterThanOrEqualTo(44);
         assertThat(shared.state(ID)).isEqualTo(State.DRAINING);
@@ -198,7 +226,7 @@ class TakeTurnsTest {
     @ParameterizedTest
     @ValueSource(strings = {"Throttling", "ServiceUnavailable", "AccessDenied"})
     void aFailedReadIsNotAnOutage(String error) {
-        restart(TURNS, run -> {
+        restartInShippedUnit(TURNS, run -> {
             failEverywhere(api);
             aws.fail(HEALTH, error, ofSeconds(5));
         });
@@ -208,7 +236,7 @@ class TakeTurnsTest {
 
     @Test
     void withoutTheOptionAnOutageChangesNothing() {
-        restart("--soft-drain --target-group api", run -> failEverywhere(api));
+        restartInShippedUnit("--soft-drain --target-group api", run -> failEverywhere(api));
 
         assertThat(secondsUntilDeregistration()).isZero();
         assertThat(secondsUntilExit()).isGreaterThanOrEqualTo(30);
@@ -280,16 +308,15 @@ class TakeTurnsTest {
         assertThat(secondsUntilDeregistration()).isZero();
     }
 
-    @ParameterizedTest
-    @CsvSource({"'', 0, 0", "DescribeTargetHealth, 30, 31", "DeregisterTargets, 30, 45"})
-    void inAnOutageADaemonThatIsNotReadyLeavesWithoutADrainUnlessARequestFails(String failing, long least, long most) {
+    /** An ALB sends requests to all its targets if none is healthy, so a group with a wrong health check serves. */
+    @Test
+    void aHostThatWasNeverHealthyDrains() {
         failEverywhere(api);
 
-        String log = restart(TURNS, run -> aws.fail(failing, "ServiceUnavailable", ofSeconds(2)));
+        restart(TURNS);
 
-        assertThat(secondsUntilExit()).isBetween(least, most);
-        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
-        assertThat(log).containsOnlyOnce("deregistered member=").doesNotContain("stays registered");
+        assertThat(secondsUntilDeregistration()).isZero();
+        assertThat(secondsUntilExit()).isGreaterThanOrEqualTo(30);
     }
 
     @Test

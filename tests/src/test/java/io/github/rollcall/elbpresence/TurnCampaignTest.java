@@ -11,6 +11,7 @@ import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.SimulatedPresence;
 import io.github.rollcall.harness.aws.StrictAws;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,10 +78,13 @@ class TurnCampaignTest {
 
     @ParameterizedTest
     @EnumSource
-    void noRequestFailsIfHostsAreUnhealthyOrRecovering(Targets targets) {
+    void noRequestFailsIfHostsAreUnhealthyOrRecovering(Targets targets, @TempDir Path root) {
         for (long seed = 0; seed < Tier.size(12, 60); seed++) {
             try (Simulation time = new Simulation(seed * 7919 + targets.name().hashCode())) {
                 Fleet fleet = new Fleet(time, targets, Protocol.SLOTS).launch(seed % 4 == 3 ? 4 : 2);
+                ShippedUnit unit = new ShippedUnit(root);
+                fleet.hosts.forEach(host -> unit.runs(host.tool));
+                unit.reportRestart();
 
                 assertThat(fleet.breakAllButOne().restartAll(1, 5_000, 7_000, 20_000))
                         .as("seed %d", seed)

@@ -10,40 +10,50 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The stop of a daemon, as its systemd unit sees it. systemd sends the same signal for a restart and for a final stop, so the shipped
- * units mark a final stop with a file. Its name ends with the ID of the unit's run, so the mark never applies to a later run.
+ * units mark each with a file. Its name ends with the ID of the unit's run, so the mark never applies to a later run. Without a mark,
+ * the kind of the stop is unknown.
  */
 @NullMarked
 public final class SystemdStop {
-    /** The path of the mark, without the value of {@code $INVOCATION_ID}. */
+    /** The path of a final stop's mark, without the value of {@code $INVOCATION_ID}. */
     public static final String MARK = "/run/rollcall-stop-";
+
+    private static final String RESTART_MARK = "/run/rollcall-restart-";
 
     /** This is shorter than a reload of systemd. */
     private static final Duration REPEAT = Duration.ofMillis(50);
 
     private final SystemdNotifier notifier;
-    private final Optional<Path> mark;
+    private final Optional<String> invocation;
+    private final Path root;
 
-    /** Creates the view of a process with these variables. Outside systemd, no stop is final. */
-    public SystemdStop(SystemdNotifier notifier, Map<String, String> environment) {
-        this(notifier, environment, Path.of("/"));
-    }
-
-    /** Creates the view with another folder as the root of the file system. */
+    /** Creates the view of a process with these variables and this root folder. Outside systemd, no stop has a mark. */
     public SystemdStop(SystemdNotifier notifier, Map<String, String> environment, Path root) {
         this.notifier = notifier;
-        this.mark = Optional.ofNullable(environment.get("INVOCATION_ID"))
-                .filter(id -> id.matches("\\p{XDigit}+"))
-                .map(id -> Path.of(root.toString(), MARK + id));
+        this.invocation =
+                Optional.ofNullable(environment.get("INVOCATION_ID")).filter(id -> id.matches("\\p{XDigit}+"));
+        this.root = root;
     }
 
     /** Returns true if this process runs in a unit. */
     public boolean canBeFinal() {
-        return mark.isPresent();
+        return invocation.isPresent();
     }
 
     /** Returns true if the unit has reported that it is not being restarted. */
     public boolean isFinal() {
-        return mark.filter(Files::exists).isPresent();
+        return has(MARK);
+    }
+
+    /** Returns true if the unit has reported a restart, and no final stop has replaced it. */
+    public boolean isRestart() {
+        return has(RESTART_MARK) && !isFinal();
+    }
+
+    private boolean has(String mark) {
+        return invocation
+                .filter(id -> Files.exists(Path.of(root.toString(), mark + id)))
+                .isPresent();
     }
 
     /**

@@ -118,6 +118,11 @@ public final class SimulatedPresence {
                 .parseArgs(arguments.split(" ", -1));
     }
 
+    /** Returns the parsed options for timing. */
+    public TimingOptions timing() {
+        return options.timing;
+    }
+
     /** Starts the daemon on an instance. */
     public Run daemon(ScalingInstance instance) {
         return start(instance, service -> service.run(List.of(), Monitoring.none()));

@@ -111,11 +111,9 @@ class HeldServicesBootTest extends TurnScene {
         assertThat(host.stopBy(restart)).contains("stays registered").doesNotContain("deregistered", WAITING);
         for (String command : List.of(restart, "systemctl stop " + host.service())) {
             host.guest().eventually("the new daemon has read its health", () -> host.journal()
-                    .replaceFirst("(?s).*no host is healthy", "")
+                    .replaceFirst("(?s).*\nStopped ", "")
                     .contains("state=unhealthy"));
-            assertThat(host.stopBy(command))
-                    .containsSubsequence("no host is healthy", "deregistered")
-                    .doesNotContain("ending the wait", WAITING);
+            assertThat(host.stopBy(command)).contains("deregistered").doesNotContain("no host is healthy", WAITING);
         }
 
         assertThat(balancer.registered()).isEmpty();

@@ -132,7 +132,7 @@ class TakeTurnsBootTest extends TurnScene {
         assertThat(host.journal()).doesNotContain("has expired");
 
         other.start();
-        assertThat(other.guest().sh("ls /run")).doesNotContain("rollcall-stop");
+        assertThat(other.guest().sh("ls /run")).doesNotContain("rollcall-stop", "rollcall-restart");
         long waits = other.waits();
         other.guest().powerOff();
         assertThat(balancer.registered()).isEmpty();
