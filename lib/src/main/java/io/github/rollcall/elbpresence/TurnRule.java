@@ -35,6 +35,9 @@ final class TurnRule {
     /** A host that seems to be alone needs the response at the signal, and those of three slots. */
     private static final int RESPONSES_ALONE = 4;
 
+    /** Every order occurs within four slots. If an unhealthy host has no turn by then, the orders of its targets conflict. */
+    private static final int RESPONSES_UNHEALTHY = 5;
+
     /** A host that has several ports has the first of their states in this list. */
     private static final List<State> BEST_FIRST =
             List.of(State.IN_SERVICE, State.INITIAL, State.UNKNOWN, State.DRAINING, State.OUT_OF_SERVICE);
@@ -50,7 +53,7 @@ final class TurnRule {
         LEAVE,
         /** The restart can begin, but the host stays registered, because no other host could take its requests. */
         STAY_REGISTERED,
-        /** No host is healthy. The host stays registered if that is true in every target, and otherwise it may leave. */
+        /** No host is healthy. The host may leave. If this is true in every target, a known restart keeps it registered. */
         OUTAGE,
         WAIT
     }
@@ -139,7 +142,8 @@ final class TurnRule {
         if (hosts.isOutage()) {
             return Verdict.OUTAGE;
         }
-        if (hosts.isOwnUnhealthy() && hosts.otherHealthy() > 0 && hosts.healthyAfterOwn(slot) == 0) {
+        boolean areOnlyEarlierHostsHealthy = hosts.otherHealthy() > 0 && hosts.healthyAfterOwn(slot) == 0;
+        if (hosts.isOwnUnhealthy() && areOnlyEarlierHostsHealthy && seen.responses < RESPONSES_UNHEALTHY) {
             // This host may have just recovered. A host before it that has a newer response would rely on it.
             return Verdict.WAIT;
         }

@@ -204,6 +204,16 @@ class TakeTurnsTest {
     }
 
     @Test
+    void anUnhealthyHostDoesNotWaitLongForTargetsWhoseOrdersConflict() {
+        api.with(LATER);
+        Balancer shared = aws.targetGroup("shared").with(EARLIER);
+
+        restart(TURNS + ",shared", run -> List.of(api, shared).forEach(each -> each.failHealthChecks(ID)));
+
+        assertThat(secondsUntilDeregistration()).isLessThanOrEqualTo(62);
+    }
+
+    @Test
     void anOutageThatAppearsDuringTheWaitEndsIt() {
         api.with(LATER).failHealthChecks(LATER);
 
