@@ -17,6 +17,7 @@ import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.UncaughtFailures;
+import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -120,7 +121,12 @@ public final class Rollcall implements AutoCloseable {
         String name = fleet(fleet);
         List<String> instances = jobs().instances(name);
         if (BalancerName.isBalancer(name)) {
-            clients.registrations().warnOfOmitted(name, instances);
+            try {
+                clients.registrations().warnOfOmitted(name, instances);
+            } catch (InvalidPathException e) {
+                // In cron's locale, Java cannot use a home folder whose name is not ASCII.
+                Log.of(name).debug("cannot look for members that a script left out: " + e.getMessage());
+            }
         }
         return instances;
     }

@@ -3,7 +3,9 @@ package io.github.rollcall.script;
 import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.aws.internal.InstanceAddresses;
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -12,10 +14,13 @@ import io.github.rollcall.script.internal.Clients;
 import io.github.rollcall.script.internal.ScriptOptions;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,9 +37,19 @@ class ForgottenMembersTest {
 
     private SimulatedScripts world;
     private Balancer api;
+    private HttpServer unavailableEc2;
+    private final AtomicInteger ec2Requests = new AtomicInteger();
 
     @BeforeEach
-    void start() {
+    void start() throws IOException {
+        unavailableEc2 = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        unavailableEc2.createContext("/", exchange -> {
+            ec2Requests.incrementAndGet();
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(503, -1);
+            exchange.close();
+        });
+        unavailableEc2.start();
         world = new SimulatedScripts(state);
         api = world.aws.withoutLimits().targetGroup("api").with("i-1", "i-2", "i-3");
     }
@@ -42,18 +57,42 @@ class ForgottenMembersTest {
     @AfterEach
     void stop() {
         world.close();
+        unavailableEc2.stop(0);
+    }
+
+    private ScriptOptions options(String stateHome) {
+        return ScriptOptions.parse(
+                Map.of(
+                        "XDG_STATE_HOME",
+                        stateHome,
+                        "AWS_REGION",
+                        StrictAws.REGION,
+                        "AWS_ACCESS_KEY_ID",
+                        "AKIAROLLCALLTEST",
+                        "AWS_SECRET_ACCESS_KEY",
+                        "test",
+                        "AWS_ENDPOINT_URL",
+                        world.aws.url().toString(),
+                        "AWS_ENDPOINT_URL_EC2",
+                        "http://127.0.0.1:" + unavailableEc2.getAddress().getPort(),
+                        "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                        "http://127.0.0.1:9"),
+                "--aws-timeout=60s");
+    }
+
+    /** Calls {@code instances} with the library's own state folder and lookup in EC2, and returns the log. */
+    private String listWithRealClients(String stateHome, String... expected) {
+        ScriptOptions options = options(stateHome);
+        return InProcess.logOf(() -> {
+            try (Rollcall rc = new Rollcall(options, new Clients(options))) {
+                assertThat(rc.instances("tg/api")).containsExactly(expected);
+            }
+        });
     }
 
     /** Runs a script, and returns its log. */
     private String exits(int code, Consumer<Rollcall> script) {
-        ScriptOptions options = ScriptOptions.parse(
-                Map.of(
-                        "AWS_REGION", StrictAws.REGION,
-                        "AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST",
-                        "AWS_SECRET_ACCESS_KEY", "test",
-                        "AWS_ENDPOINT_URL", world.aws.url().toString(),
-                        "AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:9"),
-                "--aws-timeout=60s");
+        ScriptOptions options = options(state.toString());
         Result result = world.run(run -> script.accept(new Rollcall(options, new Clients(options, run))));
         assertThat(result.exit()).as(result.err()).isEqualTo(code);
         return result.err();
@@ -135,6 +174,22 @@ class ForgottenMembersTest {
         Files.writeString(state.resolve(StrictAws.REGION).resolve("damaged.properties"), "port=");
 
         assertThat(exits(0, rc -> rc.instances("tg/api"))).contains(OMITTED).hasLineCount(1);
+    }
+
+    /** Java rejects this name in every locale, as it rejects a name outside ASCII in cron's locale. */
+    @Test
+    void instancesNeedsNoStateFolder() {
+        assertThat(listWithRealClients("/home/\0", "i-1", "i-2", "i-3")).isEmpty();
+    }
+
+    @Test
+    void theWarningDoesNotRepeatAFailedRequest() throws IOException {
+        leaveOut("i-1");
+        Files.createSymbolicLink(
+                Files.createDirectory(state.resolve("rollcall")).resolve("out"), state);
+
+        assertThat(listWithRealClients(state.toString(), "i-2", "i-3")).contains(OMITTED);
+        assertThat(ec2Requests).hasValue(1);
     }
 
     @Test

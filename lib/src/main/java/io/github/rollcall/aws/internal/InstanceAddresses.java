@@ -74,7 +74,7 @@ public final class InstanceAddresses {
     public static Optional<Listed> lookUpWithRetries(AwsClients aws, String id) {
         ClientDetails details = aws;
         return Retry.withBackoff(Duration.ofMillis(100), Duration.ofSeconds(2))
-                .atMost(details.retries() + 1)
+                .atMost(SingleAttempt.isActive() ? 1 : details.retries() + 1)
                 .get(() -> lookUp(aws, id));
     }
 

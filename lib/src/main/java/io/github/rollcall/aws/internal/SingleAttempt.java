@@ -25,6 +25,11 @@ public final class SingleAttempt {
         }
     }
 
+    /** Returns true if this thread is inside {@link #of}. */
+    static boolean isActive() {
+        return IS_ACTIVE.get();
+    }
+
     /** Returns the request, with retries turned off if this thread is inside {@link #of}. */
     public static <B extends AwsRequest.Builder> B ifRequested(B request) {
         if (IS_ACTIVE.get()) {

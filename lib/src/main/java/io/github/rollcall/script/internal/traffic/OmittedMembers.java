@@ -1,5 +1,6 @@
 package io.github.rollcall.script.internal.traffic;
 
+import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.tool.Log;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +46,7 @@ final class OmittedMembers {
     }
 
     private void warn(Deregistration record) {
-        if (checked.add(record) && isStillOut.test(record)) {
+        if (checked.add(record) && SingleAttempt.of(() -> isStillOut.test(record))) {
             Log.of(record.balancer())
                     .warn(
                             "instances() omits this member, because a script has left it out of service; "
