@@ -38,7 +38,7 @@ public record UnitFile(String text) {
     /** Returns the text that the shell of the last {@code ExecStop=} receives, except that its specifiers remain. */
     public String lastStopScript() {
         List<String> words = words("ExecStop");
-        return words.get(words.size() - 1).replace("\\\\", "\\");
+        return words.get(words.size() - 1).replace("%%", "%").replace("\\\\", "\\");
     }
 
     /** Returns the unit's variables, overridden by those of its file in {@code /etc/default}. */

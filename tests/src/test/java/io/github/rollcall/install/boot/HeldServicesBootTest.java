@@ -66,21 +66,62 @@ class HeldServicesBootTest extends TurnScene {
 
     @Test
     @Tag(Tier.LONG)
-    void aBackendWaitsForItsMigrationAndForAConflictingService() throws IOException {
+    void aBackendWaitsForAOneshotAConflictingServiceOrASharedFolder() throws IOException {
         bootBesideADrainingPeer(WebScene.UNIT);
         define("migration", "Before=app.service nginx.service", ONESHOT);
         define("app", "Before=nginx.service\nRequires=migration.service", DAEMON);
         define("blue", "Before=nginx.service\nConflicts=green.service", DAEMON);
         define("green", "Before=nginx.service", DAEMON);
         define("yellow", "Before=nginx.service\nConflicts=blue.service", DAEMON);
-        define("last", "Before=nginx.service", DAEMON);
+        define("gate", "Before=gated.service nginx.service", "Type=oneshot\nExecStart=/bin/true");
+        define("gated", "Before=nginx.service\nWants=gate.service", DAEMON);
+        host.define("nginx.service.d/folder.conf", "[Service]\nRuntimeDirectory=web");
+        define("sharing", "Before=nginx.service", DAEMON + "\nRuntimeDirectory=other web/app");
+        define("last", "Before=nginx.service", DAEMON + "\nRuntimeDirectory=webapp");
         sh("systemctl start blue");
         restart();
 
-        sh("systemctl --no-block start app green yellow last");
+        sh("systemctl --no-block start app green yellow gated sharing last");
         host.guest().awaitActive("last");
 
         assertThat(startedAfterAPause()).containsExactly("blue", "last");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aFailedEarlyStartAndAFinishedTaskKeepTheirPlaces() throws IOException {
+        bootBesideADrainingPeer(WebScene.UNIT);
+        String needsTheStop = "ExecStartPre=/usr/bin/test ! -d /proc/" + host.show("nginx", "MainPID") + "\n" + DAEMON;
+        define("failing", "Before=nginx.service", needsTheStop);
+        define(
+                "looping",
+                "Before=nginx.service\nStartLimitBurst=2\nStartLimitIntervalSec=1h",
+                needsTheStop + "\nRestart=always");
+        define("task", "Before=nginx.service", "ExecStart=/bin/true");
+        define(
+                "graceful",
+                "Before=nginx.service",
+                "ExecStart=/bin/sh -c 'trap \"exit 0\" TERM; touch /run/up; sleep infinity & wait'");
+        host.define(
+                "nginx.service.d/wants.conf",
+                "[Unit]\nWants=failing.service looping.service task.service graceful.service");
+        sh("systemctl start task graceful; until [ -e /run/up ]; do sleep 0.2; done; systemctl stop graceful");
+        host.guest().eventually("the task has finished", () -> host.show("task", "SubState")
+                .equals("dead"));
+        sh(": >/run/started");
+
+        restart();
+        host.guest()
+                .eventually(
+                        "the failed start is queued again",
+                        () -> started().size() >= 3
+                                && host.show("failing", "SubState").equals("failed")
+                                && !host.show("failing", "Job").isEmpty());
+        assertThat(startedAfterAPause()).containsExactlyInAnyOrder("failing", "looping", "graceful");
+        host.stopBy("systemctl kill -s KILL " + host.unit());
+
+        List.of("failing", "looping", host.unit()).forEach(host.guest()::awaitActive);
+        assertThat(started()).containsOnlyOnce("task", "graceful");
     }
 
     @Test
