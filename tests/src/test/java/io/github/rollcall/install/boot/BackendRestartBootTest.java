@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Order(1)
 @Tag(Tier.LONG)
 class BackendRestartBootTest extends TurnScene {
-    private static final String APP =
+    static final String APP =
             """
             [Unit]
             Before=nginx.service
@@ -28,7 +28,7 @@ class BackendRestartBootTest extends TurnScene {
             Restart=on-failure
             [Install]
             WantedBy=multi-user.target""";
-    private static final String WORKING =
+    static final String WORKING =
             "echo 'server { listen 80; location / { proxy_pass http://127.0.0.1:8000; } }' >/etc/nginx/sites-enabled/default; ";
     private static final String BROKEN = WORKING.replace("8000", "8001");
 

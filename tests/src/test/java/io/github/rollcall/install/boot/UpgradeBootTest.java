@@ -2,15 +2,9 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
-import io.github.rollcall.harness.Programs;
-import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.install.GitHubStandIn;
-import io.github.rollcall.install.Maintainer;
-import io.github.rollcall.install.Publisher;
-import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Boots the last release's own recipe, bundle and package, and then follows the guide for an upgrade and a rollback. */
-class UpgradeBootTest extends GuideScene {
-    private static final Release LAST = Release.newest();
+class UpgradeBootTest extends UpgradeScene {
     /** Leaves 4 MiB free in a small /run. systemd needs 16 MiB for a reload. */
     private static final String FILL_RUN = "mount -o remount,size=64m /run;"
             + " fallocate -l $(($(df --output=avail -k /run | tail -1) - 4096))K /run/new.deb";
@@ -79,8 +72,7 @@ class UpgradeBootTest extends GuideScene {
     }
 
     private void followTheStepsForPackages(Guest guest) throws IOException {
-        Path deb = Packed.bundle("elb-presence", ".deb");
-        Files.copy(deb, github.release(Maintainer.TAG).resolve(deb.getFileName()));
+        releaseThePackage();
         String daemon = mainPid(guest);
 
         // Following the guide of 0.9.0 has left no room in /run, so systemd refuses to reload.
@@ -128,9 +120,7 @@ class UpgradeBootTest extends GuideScene {
 
     /** Boots the last release's own user data from a publication, as a launch template that was never changed does. */
     private Fleet.Instance installTheLastRelease() throws Exception {
-        Path checkout = LAST.export(folder.resolve("release"));
-        addBundle(checkout, site.resolve("bundles"));
-        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
+        Path checkout = publishTheLastRelease();
         String userData = userData("elb-presence.yaml")
                 .replace("ELB_NAME=web", "TARGET_GROUP=web")
                 // The fleet guide adds this option.
@@ -149,47 +139,5 @@ class UpgradeBootTest extends GuideScene {
                 workstation.folder().resolve("user-data.yaml"),
                 StandardCopyOption.REPLACE_EXISTING);
         return instance;
-    }
-
-    /** Releases before 0.6.0 have no installer and no user data, so this version's recipes are filled in for the old bundle. */
-    private void provideTheLastReleaseOnGitHub(Path checkout) throws IOException {
-        Path files = Files.createDirectory(github.release("v" + LAST));
-        Run copy = ToolRunner.command(
-                        "sh", "-ec", "cp -r \"$0/examples/cloud-init\" examples; cp \"$1\"/*[-_]$2[-_]* \"$3\"")
-                .args(
-                        ToolRunner.root().toString(),
-                        site.resolve("bundles").toString(),
-                        LAST.toString(),
-                        files.toString())
-                .start(checkout, "");
-        assertThat(copy.exit()).as("%s", copy).isZero();
-        String address = "https://github.com/" + GitHubStandIn.REPOSITORY + "/releases/download/v" + LAST;
-        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).completeRelease(files, address, address);
-    }
-
-    /** The release's own ./jbang would build its library again, so this one is used in its place. */
-    private static void addBundle(Path checkout, Path bundles) throws IOException {
-        String jbang = ToolRunner.root().resolve("jbang").toString();
-        Programs.write(
-                checkout.resolve("jbang"),
-                "#!/bin/sh\nexec '%s' --quiet \"$2\" ${4:+tools} '%s/scripts/ElbPresence.java'\n"
-                        .formatted(jbang, checkout));
-        Run run = ToolRunner.command(jbang, checkout + "/scripts/Install.java", "--from", checkout.toString())
-                .args("--bundle", bundles.toString(), "--deb", "elb-presence")
-                .start();
-        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
-    }
-
-    private static String mainPid(Guest guest) {
-        guest.awaitActive(WebScene.UNIT);
-        return guest.sh("systemctl show --value -p MainPID " + WebScene.UNIT).strip();
-    }
-
-    private static String commandLine(Guest guest) {
-        return guest.sh("xargs -0 < /proc/" + mainPid(guest) + "/cmdline");
-    }
-
-    private static void assertRuns(Guest guest, String version) {
-        assertThat(commandLine(guest)).contains("/opt/elb-presence-" + version + "/");
     }
 }

@@ -1,0 +1,93 @@
+package io.github.rollcall.install.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.Programs;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.ToolRunner.Run;
+import io.github.rollcall.install.GitHubStandIn;
+import io.github.rollcall.install.Maintainer;
+import io.github.rollcall.install.Publisher;
+import io.github.rollcall.tests.Packed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A reader of the upgrade guide, who starts with the last release's own bundle or package of elb-presence. */
+abstract class UpgradeScene extends GuideScene {
+    static final Release LAST = Release.newest();
+
+    private static Path lastBundles;
+
+    /** Publishes the last release, and returns its checkout. */
+    Path publishTheLastRelease() throws Exception {
+        Path checkout = LAST.export(folder.resolve("release"));
+        Run copy = ToolRunner.command(
+                        "cp", "-r", bundlesOf(checkout).toString(), Files.createDirectories(site) + "/bundles")
+                .run();
+        assertThat(copy.exit()).as("%s", copy).isZero();
+        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
+        return checkout;
+    }
+
+    /** Adds this version's package to its release. */
+    void releaseThePackage() throws IOException {
+        Path deb = Packed.bundle("elb-presence", ".deb");
+        Files.copy(deb, github.release(Maintainer.TAG).resolve(deb.getFileName()));
+    }
+
+    /** Releases before 0.6.0 have no installer and no user data, so this version's recipes are filled in for the old bundle. */
+    void provideTheLastReleaseOnGitHub(Path checkout) throws IOException {
+        Path files = Files.createDirectory(github.release("v" + LAST));
+        Run copy = ToolRunner.command(
+                        "sh", "-ec", "cp -r \"$0/examples/cloud-init\" examples; cp \"$1\"/*[-_]$2[-_]* \"$3\"")
+                .args(
+                        ToolRunner.root().toString(),
+                        site.resolve("bundles").toString(),
+                        LAST.toString(),
+                        files.toString())
+                .start(checkout, "");
+        assertThat(copy.exit()).as("%s", copy).isZero();
+        String address = "https://github.com/" + GitHubStandIn.REPOSITORY + "/releases/download/v" + LAST;
+        new Publisher(checkout, Servers.repository(), (missing, to) -> {}).completeRelease(files, address, address);
+    }
+
+    /** Builds the bundle and the package once for all tests. */
+    private static synchronized Path bundlesOf(Path checkout) throws IOException {
+        if (lastBundles == null) {
+            Path bundles = Files.createTempDirectory("rollcall-last-bundles");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> Servers.delete(bundles)));
+            addBundle(checkout, bundles);
+            lastBundles = bundles;
+        }
+        return lastBundles;
+    }
+
+    /** The release's own ./jbang would build its library again, so this one is used in its place. */
+    private static void addBundle(Path checkout, Path bundles) throws IOException {
+        String jbang = ToolRunner.root().resolve("jbang").toString();
+        Programs.write(
+                checkout.resolve("jbang"),
+                "#!/bin/sh\nexec '%s' --quiet \"$2\" ${4:+tools} '%s/scripts/ElbPresence.java'\n"
+                        .formatted(jbang, checkout));
+        Run run = ToolRunner.command(jbang, checkout + "/scripts/Install.java", "--from", checkout.toString())
+                .args("--bundle", bundles.toString(), "--deb", "elb-presence")
+                .start();
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+    }
+
+    static String mainPid(Guest guest) {
+        guest.awaitActive(WebScene.UNIT);
+        return guest.sh("systemctl show --value -p MainPID " + WebScene.UNIT).strip();
+    }
+
+    static String commandLine(Guest guest) {
+        return guest.sh("xargs -0 < /proc/" + mainPid(guest) + "/cmdline");
+    }
+
+    static void assertRuns(Guest guest, String version) {
+        assertThat(commandLine(guest)).contains("/opt/elb-presence-" + version + "/");
+    }
+}
