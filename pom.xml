@@ -379,7 +379,7 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.15.0</version>
+        <version>2.13.2</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
