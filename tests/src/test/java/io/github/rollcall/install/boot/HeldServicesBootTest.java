@@ -111,17 +111,30 @@ class HeldServicesBootTest extends TurnScene {
         sh(": >/run/started");
 
         restart();
-        host.guest()
-                .eventually(
-                        "the failed start is queued again",
-                        () -> started().size() >= 3
-                                && host.show("failing", "SubState").equals("failed")
-                                && !host.show("failing", "Job").isEmpty());
+        awaitQueuedAgain("failing");
         assertThat(startedAfterAPause()).containsExactlyInAnyOrder("failing", "looping", "graceful");
         host.stopBy("systemctl kill -s KILL " + host.unit());
 
         List.of("failing", "looping", host.unit()).forEach(host.guest()::awaitActive);
         assertThat(started()).containsOnlyOnce("task", "graceful");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aStopOrACancellationAfterAnEarlyStartIsNotUndone() throws IOException {
+        bootBesideADrainingPeer(WebScene.UNIT);
+        define("app", "Before=nginx.service", DAEMON);
+        define("failing", "Before=nginx.service", "ExecStart=/bin/false");
+        restart();
+        sh("systemctl --no-block start app failing");
+        host.guest().awaitActive("app");
+        awaitQueuedAgain("failing");
+
+        sh("systemctl --no-block stop app; systemctl kill --kill-who=main -s KILL app");
+        sh("systemctl cancel '" + host.show("failing", "Job") + "'");
+
+        assertThat(startedAfterAPause()).containsExactlyInAnyOrder("app", "failing");
+        assertThat(sh("systemctl list-jobs --no-legend")).doesNotContain(" start ");
     }
 
     @Test
@@ -195,6 +208,14 @@ class HeldServicesBootTest extends TurnScene {
         host.define(
                 name + ".service",
                 "[Unit]\n" + order + "\n[Service]\nExecStartPre=/bin/sh -c 'echo %N >>/run/started'\n" + command);
+    }
+
+    private void awaitQueuedAgain(String service) {
+        host.guest()
+                .eventually(
+                        "the failed start is queued again",
+                        () -> host.show(service, "SubState").equals("failed")
+                                && !host.show(service, "Job").isEmpty());
     }
 
     private void restart() {
