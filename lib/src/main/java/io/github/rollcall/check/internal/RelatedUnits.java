@@ -57,7 +57,7 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                                 + ", so they stay down during its wait for a turn if they are restarted too: "
                                 + String.join(", ", held),
                         "for a backend, replace that order with Before=" + name
-                                + " using systemctl edit --full, because a drop-in cannot remove an order"
+                                + " in the file that has it (see systemctl cat), because a drop-in cannot remove an order"
                                 + "; see docs/elb-presence-reference.md#other-services-on-the-host"));
     }
 

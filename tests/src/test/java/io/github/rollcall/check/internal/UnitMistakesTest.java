@@ -99,7 +99,7 @@ class UnitMistakesTest implements Systemd {
         assertThat(related.heldServices()).singleElement().satisfies(row -> {
             assertThat(row.finding().result()).hasToString("warning");
             assertThat(row.finding().detail()).contains("stay down").endsWith(": a\\x2db.service, app.service");
-            assertThat(row.finding().remedy()).contains("Before=" + waiting, "systemctl edit --full");
+            assertThat(row.finding().remedy()).contains("Before=" + waiting, "systemctl cat");
         });
     }
 
