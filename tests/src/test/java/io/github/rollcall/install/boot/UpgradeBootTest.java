@@ -109,7 +109,7 @@ class UpgradeBootTest extends UpgradeScene {
     private void prepareTheRollback(Guest guest, String dropIn) {
         String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
         guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
-        guest.sh("sed -i 's/^OPTIONS=/&--take-turns /' /etc/default/elb-presence-nginx");
+        guest.sh("sed -i '/--take-turns/!s/^OPTIONS=/&--take-turns /' /etc/default/elb-presence-nginx");
         guide.run(guest, "s/--take-turns/");
         assertThat(guest.sh("cat /etc/default/elb-presence-nginx"))
                 .containsOnlyOnce("--soft-drain")
@@ -121,10 +121,7 @@ class UpgradeBootTest extends UpgradeScene {
     /** Boots the last release's own user data from a publication, as a launch template that was never changed does. */
     private Fleet.Instance installTheLastRelease() throws Exception {
         Path checkout = publishTheLastRelease();
-        String userData = userData("elb-presence.yaml")
-                .replace("ELB_NAME=web", "TARGET_GROUP=web")
-                // The fleet guide adds this option.
-                .replaceFirst("(?m)^( *)TARGET_GROUP=web$", "$0\n$1OPTIONS=--soft-drain");
+        String userData = userData("elb-presence.yaml");
         Files.writeString(workstation.folder().resolve("user-data.yaml"), userData);
         // This version is published to the same folder before the instance boots.
         publish("elb-presence");
