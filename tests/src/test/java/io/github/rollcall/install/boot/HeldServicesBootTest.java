@@ -73,7 +73,8 @@ class HeldServicesBootTest extends TurnScene {
         define("blue", "Before=nginx.service\nConflicts=green.service", DAEMON);
         define("green", "Before=nginx.service", DAEMON);
         define("yellow", "Before=nginx.service\nConflicts=blue.service", DAEMON);
-        define("gate", "Before=gated.service nginx.service", "Type=oneshot\nExecStart=/bin/true");
+        Guide reference = new Guide("../elb-presence-reference.md").with("app.service", "gated.service");
+        host.define("gate.service", reference.block("Type=oneshot").text());
         define("gated", "Before=nginx.service\nWants=gate.service", DAEMON);
         host.define("nginx.service.d/folder.conf", "[Service]\nRuntimeDirectory=web");
         define("sharing", "Before=nginx.service", DAEMON + "\nRuntimeDirectory=other web/app");
