@@ -1,7 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
-//DEPS io.github.rollcall:rollcall-parent:0.12.0@pom
-//DEPS io.github.rollcall:rollcall:0.12.0
+//DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
+//DEPS io.github.rollcall:rollcall:0.13.0
 //DEPS software.amazon.awssdk:elasticloadbalancingv2
 //DEPS software.amazon.awssdk:sts
 //DEPS software.amazon.awssdk:url-connection-client

@@ -18,7 +18,8 @@ public enum Release {
     V0_8_0("0.8.0", "f59c7dc4"),
     V0_9_0("0.9.0", "7f03089f"),
     V0_10_0("0.10.0", "3f1a3bb6"),
-    V0_11_0("0.11.0", "b961dd2b");
+    V0_11_0("0.11.0", "b961dd2b"),
+    V0_12_0("0.12.0", "56d17584");
 
     private final String version;
     private final String commit;
