@@ -24,7 +24,6 @@
 
   <modules>
     <module>lib</module>
-    <module>lib/all</module>
     <module>tests</module>
   </modules>
 
@@ -41,7 +40,7 @@
     <docker-java.version>3.7.1</docker-java.version>
     <!--
       HttpClient and its Docker transport are neither managed here nor part of rollcall-all, because that would change the
-      versions that users' scripts get. scripts/EtcdPresence.java repeats both versions.
+      versions that users' scripts get. The module etcd-presence names both.
     -->
     <httpclient5.version>5.6.5</httpclient5.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -54,6 +53,66 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-aws</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-loadbalancer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-elb-presence</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-clustercron</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-lbmanager</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-etcd-presence</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-etcd-aws-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-install</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.rollcall</groupId>
+        <artifactId>rollcall-scripting</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.github.rollcall</groupId>
         <artifactId>rollcall</artifactId>
@@ -466,7 +525,7 @@
         <configuration>
           <java>
             <includes>
-              <include>lib/src/**/*.java</include>
+              <include>lib/**/src/main/java/**/*.java</include>
               <include>tests/src/**/*.java</include>
               <include>tests/bench.d/*.java</include>
               <include>scripts/*.java</include>
@@ -504,62 +563,6 @@
   </build>
 
   <profiles>
-    <!-- Builds reproducible jars of the sources and the Javadoc. Maven Central requires both, and ./jbang publish uses the Javadoc. -->
-    <profile>
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
-            <configuration>
-              <notimestamp>true</notimestamp>
-              <doclint>all,-missing</doclint>
-              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
-              <!-- JDK 17 crashes while it writes the "use" pages for the methods of a hidden class. -->
-              <use>false</use>
-              <doctitle>Rollcall ${project.version}</doctitle>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-              <!-- lib/src/main/javadoc/overview.html explains the groups. -->
-              <groups>
-                <group>
-                  <title>For scripts</title>
-                  <packages>io.github.rollcall.script</packages>
-                </group>
-                <group>
-                  <title>For tools of your own</title>
-                  <packages>io.github.rollcall.aws:io.github.rollcall.ec2:io.github.rollcall.etcd:io.github.rollcall.lifecycle:io.github.rollcall.loadbalancer:io.github.rollcall.membership:io.github.rollcall.process:io.github.rollcall.tool</packages>
-                </group>
-                <group>
-                  <title>Used by Rollcall&#8217;s own scripts</title>
-                  <packages>io.github.rollcall.check:io.github.rollcall.clustercron:io.github.rollcall.containers:io.github.rollcall.elbpresence:io.github.rollcall.etcdcluster*:io.github.rollcall.install:io.github.rollcall.lbmanager*</packages>
-                </group>
-              </groups>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!--
       Publishes the library to Maven Central. You need:
 
@@ -570,15 +573,15 @@
 
       Check out the release's tag, and run:
 
-        mvn -Prelease,central -pl lib/all -am -Drollcall.commit="$(lib/commit)" clean deploy
+        mvn -Prelease,central -pl '!tests' -Drollcall.commit="$(lib/commit)" clean deploy
 
-      This builds rollcall and rollcall-all with their sources and Javadoc, signs them and the three POMs, and uploads them. The
+      This builds every artifact with its sources and Javadoc, signs these files and the POMs, and uploads them. The
       portal validates the upload and waits for you to choose "Publish". After that, the version cannot be changed or withdrawn.
 
       With -DskipPublishing=true, nothing is uploaded, and the result is target/central-publishing/central-bundle.zip. The build
       is reproducible on the same JDK. Another maintainer can compare the files using this command, which needs no key:
 
-        mvn -Prelease -pl lib/all -am package
+        mvn -Prelease -pl '!tests' package
     -->
     <profile>
       <id>central</id>

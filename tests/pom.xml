@@ -21,9 +21,22 @@
   </properties>
 
   <dependencies>
+    <!-- These four bring all other modules. The merged jar would not exist after the phase test-compile. -->
     <dependency>
       <groupId>io.github.rollcall</groupId>
-      <artifactId>rollcall</artifactId>
+      <artifactId>rollcall-elb-presence</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-etcd-presence</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-install</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-scripting</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -158,46 +171,10 @@
       <version>2.12.3</version>
       <scope>test</scope>
     </dependency>
-    <!-- Used by the library, which leaves them to the scripts. -->
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-httpclient5</artifactId>
-      <version>${docker-java.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.httpcomponents.client5</groupId>
-      <artifactId>httpclient5</artifactId>
-      <version>${httpclient5.version}</version>
-      <scope>test</scope>
-    </dependency>
+    <!-- The module etcd-presence leaves this transport to the scripts. -->
     <dependency>
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-transport-zerodep</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

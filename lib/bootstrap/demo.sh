@@ -4,10 +4,9 @@
 # Downloads the demo's servers while the library and the demo are built, because that build leaves one processor idle.
 # The arguments are those of ./jbang.
 prepare_demo() {
-  local version servers=(moto etcd) run='^demo( --stay| --step| --fleet-only)*$'
+  local servers=(moto etcd) run='^demo( --stay| --step| --fleet-only)*$'
   [[ $* =~ $run ]] || return 0
-  version=$(version)
-  ! library_is_current "$group/rollcall/$version/rollcall-$version" || return 0
+  ! library_is_current "$(version)" || return 0
   find_jdk
   need_maven "to build the Rollcall library"
   [ "$EUID" != 0 ] || servers+=(docker)

@@ -11,6 +11,18 @@ release_is_installed() {
     [ -f "$group/rollcall-parent/$1/rollcall-parent-$1.pom" ]
 }
 
+# Installs a release up to 0.12.0, whose library is one module, from the folder $new. The argument is the version.
+put_single_module() {
+  put "$new/pom.xml" "$group/rollcall-parent/$1/rollcall-parent-$1.pom"
+  # Releases before 0.4.0 do not have this artifact. Its jar has no classes, and its POM brings all dependencies.
+  if [ -f "$new/lib/all/pom.xml" ]; then
+    pack "$new/all.jar" "$new/lib/all" pom.xml
+    put "$new/lib/all/pom.xml" "$group/rollcall-all/$1/rollcall-all-$1.pom"
+    put "$new/all.jar" "$group/rollcall-all/$1/rollcall-all-$1.jar"
+  fi
+  put_module "$1" lib rollcall "$new/lib/src/main/java"
+}
+
 # Builds the library of an earlier release from the git history. The arguments are the version and the commit.
 install_release() {
   local problem
@@ -24,7 +36,8 @@ git clone, or run 'git fetch --unshallow' in a shallow clone" 69
     echo "jbang: installing Rollcall $1 from commit ${2:0:8} into $JBANG_REPO" >&2
     new_folder build
     git -C "$here" archive "$2" pom.xml lib | tar -xf - -C "$new" || fail "cannot read commit $2, see above" 69
-    build_library "$1" "${2:0:8}"
+    build_library "${2:0:8}"
+    if [ -d "$new/lib/src" ]; then put_single_module "$1"; else put_modules "$1"; fi
     rm -rf "$new"
     trap - EXIT
   fi
@@ -36,7 +49,7 @@ required_versions() {
   {
     printf '%s\n' "${args[@]}"
     [ ${#files[@]} = 0 ] || grep -ah '^//DEPS' -- "${files[@]}"
-  } | grep -oE 'io\.github\.rollcall:rollcall(-parent|-all)?:[0-9][0-9A-Za-z.-]*' | sed 's/.*://' | sort -u || true
+  } | grep -oE 'io\.github\.rollcall:rollcall[a-z-]*:[0-9][0-9A-Za-z.-]*' | sed 's/.*://' | sort -u || true
 }
 
 # Installs the earlier releases that are named in the argument, one version per line.

@@ -1,17 +1,33 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The parts of ./jbang share their variables.
-# Builds the library of this checkout and installs it into the local Maven repository.
+# Builds the modules of this checkout and installs them into the local Maven repository.
+
+# Prints each module of the checkout in the given folder, as a line with the module's folder and its artifact.
+modules() {
+  awk -F'[<>]' '$2 == "module" { name = $3; sub(/.*\//, "", name); print "lib/" $3, (name == "rollcall" ? name : "rollcall-" name) }' \
+    "$1/lib/pom.xml"
+}
+
+# Prints the files from which the library is built, each followed by a null character.
+source_files() {
+  (cd "$here" && find pom.xml lib -name target -prune -o -type f \( -name pom.xml -o -path '*/src/main/*' \) -print0)
+}
 
 # The sources' names and contents: also what was deleted, or comes from another checkout, counts as a change.
 sources() {
-  (cd "$here" && find pom.xml lib/pom.xml lib/all/pom.xml lib/src/main -type f -print0 | sort -z | xargs -0 cksum)
+  source_files | sort -z | (cd "$here" && xargs -0 cksum)
 }
 
 version() {
   sed -n 's:^ *<version>\(.*\)</version>:\1:p' "$here/pom.xml" | head -n 1
 }
 
+# Succeeds if every module is installed from today's sources. The argument is the version.
 library_is_current() {
-  [ -f "$1.jar" ] && [ -f "$1-sources.jar" ] && [ -f "$1.sources" ] && [ "$(sources)" = "$(cat "$1.sources")" ]
+  local artifact merged=$group/rollcall/$1/rollcall-$1
+  while read -r _ artifact; do
+    [ -f "$group/$artifact/$1/$artifact-$1.jar" ] || return 1
+  done < <(modules "$here")
+  [ -f "$merged-sources.jar" ] && [ -f "$merged.sources" ] && [ "$(sources)" = "$(cat "$merged.sources")" ]
 }
 
 # Puts a file where Maven would, at once: a tool that runs from the old one keeps it.
@@ -21,39 +37,64 @@ put() {
   mv -f "$2.new" "$2"
 }
 
-# Builds the sources in the folder $new and installs the library, its sources and its POMs. The arguments are the version
-# and the commit. The library's jar comes last, because its presence marks a release as installed.
+# Writes the contents of a folder into a jar. The arguments are the jar, the folder, and the path in the folder.
+pack() {
+  "${java%/java}/jar" -J-XX:TieredStopAtLevel=1 -cMf "$1" -C "$2" "$3" >&2 || fail "cannot pack $2, see above" 69
+}
+
+# Builds the jars from the sources in the folder $new. The argument is the commit.
 build_library() {
-  local target=$group/rollcall/$1/rollcall-$1
   # The phase package would also download and start the plugin for tests.
-  maven "$new" -f "$new/lib/pom.xml" "-Drollcall.commit=$2" compile org.apache.maven.plugins:maven-jar-plugin:jar
-  "${java%/java}/jar" -cMf "$new/sources.jar" -C "$new/lib/src/main/java" . >&2 || fail "cannot pack the sources, see above" 69
-  put "$new/pom.xml" "$group/rollcall-parent/$1/rollcall-parent-$1.pom"
-  put "$new/lib/pom.xml" "$target.pom"
-  # Releases before 0.4.0 do not have this artifact. Its jar has no classes, and its POM brings all dependencies.
-  if [ -f "$new/lib/all/pom.xml" ]; then
-    "${java%/java}/jar" -cMf "$new/all.jar" -C "$new/lib/all" pom.xml >&2 || fail "cannot pack rollcall-all, see above" 69
-    put "$new/lib/all/pom.xml" "$group/rollcall-all/$1/rollcall-all-$1.pom"
-    put "$new/all.jar" "$group/rollcall-all/$1/rollcall-all-$1.jar"
+  maven "$new" -f "$new/lib/pom.xml" "-Drollcall.commit=$1" -Drollcall.merge=compile \
+    compile org.apache.maven.plugins:maven-jar-plugin:jar
+}
+
+# Installs a module that was built in $new. The arguments are the version, the module's folder, its artifact, and the folder
+# of its sources.
+put_module() {
+  local target=$group/$3/$1/$3-$1
+  if [ -d "$4" ]; then
+    pack "$new/sources.jar" "$4" .
+    put "$new/sources.jar" "$target-sources.jar"
   fi
-  put "$new/sources.jar" "$target-sources.jar"
-  put "$new/lib/target/rollcall-$1.jar" "$target.jar"
+  put "$new/$2/pom.xml" "$target.pom"
+  put "$new/$2/target/$3-$1.jar" "$target.jar"
+}
+
+# Installs all modules that were built in $new. The argument is the version. The merged jar comes last, because its presence
+# marks a release as installed.
+put_modules() {
+  local folder artifact merged
+  put "$new/pom.xml" "$group/rollcall-parent/$1/rollcall-parent-$1.pom"
+  put "$new/lib/pom.xml" "$group/rollcall-lib/$1/rollcall-lib-$1.pom"
+  while read -r folder artifact; do
+    if [ "$artifact" = rollcall ]; then
+      merged=$folder
+    else
+      put_module "$1" "$folder" "$artifact" "$new/$folder/src/main/java"
+      [ ! -d "$new/$folder/src/main/java" ] || cp -R "$new/$folder/src/main/java/." "$new/all-sources"
+    fi
+  done < <(modules "$new")
+  put_module "$1" "$merged" rollcall "$new/all-sources"
 }
 
 install_library() {
   local version
   version=$(version)
   library=$group/rollcall/$version/rollcall-$version
-  library_is_current "$library" && return
+  library_is_current "$version" && return
   need_maven "to build the Rollcall library"
   lock
-  if ! library_is_current "$library"; then
+  if ! library_is_current "$version"; then
     echo "jbang: installing the Rollcall library into $JBANG_REPO" >&2
     new_folder build
     # Built in a copy, so that a checkout that cannot be written to will do.
-    (cd "$here" && tar -cf - pom.xml lib/pom.xml lib/all/pom.xml lib/src/main) | tar -xf - -C "$new"
+    source_files | (cd "$here" && tar -cf - --null -T -) | tar -xf - -C "$new"
     sources >"$new/sources"
-    build_library "$version" "$("$here/lib/commit")"
+    build_library "$("$here/lib/commit")"
+    # An interrupted installation leaves modules of two builds, which must not count as current.
+    rm -f "$library.sources"
+    put_modules "$version"
     put "$new/sources" "$library.sources"
     rm -rf "$new"
     trap - EXIT

@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.github.rollcall</groupId>
+    <artifactId>rollcall-lib</artifactId>
+    <version>0.13.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>rollcall-membership</artifactId>
+  <name>Rollcall membership</name>
+  <description>The keys in etcd that announce members to lbmanager.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-loadbalancer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.rollcall</groupId>
+      <artifactId>rollcall-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>elasticloadbalancing</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>elasticloadbalancingv2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>route53</artifactId>
+    </dependency>
+  </dependencies>
+</project>
