@@ -15,6 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record JavadocJar(Path repository, String version) {
     private static final Log LOG = Log.of("publish");
+    /** This module builds the Javadoc from the sources of all other modules, which it takes from the Maven repository. */
+    private static final String MODULE = "lib/compat/rollcall";
 
     /** Returns true if the jar exists and is not older than the library. */
     boolean isCurrent() {
@@ -31,32 +33,36 @@ record JavadocJar(Path repository, String version) {
         LOG.info("building the Javadoc");
         // The build uses a copy, because the checkout may be read-only.
         try (TemporaryFolder folder = new TemporaryFolder("javadoc")) {
-            Path lib = folder.path().resolve("lib");
-            Files.createDirectories(lib.resolve("src"));
+            Path module = folder.path().resolve(MODULE);
+            Files.createDirectories(module);
             Files.copy(checkout.resolve("pom.xml"), folder.path().resolve("pom.xml"));
-            Files.copy(checkout.resolve("lib/pom.xml"), lib.resolve("pom.xml"));
+            Files.copy(checkout.resolve(MODULE).resolve("pom.xml"), module.resolve("pom.xml"));
             Program.run(List.of(
-                    "cp", "-R", "--no-preserve=mode", checkout.toAbsolutePath() + "/lib/src/main", lib + "/src"));
-            Process maven = maven(lib)
+                    "cp",
+                    "-R",
+                    "--no-preserve=mode",
+                    checkout.toAbsolutePath() + "/" + MODULE + "/src",
+                    module + "/src"));
+            Process maven = maven(module)
                     .redirectErrorStream(true)
-                    .redirectOutput(lib.resolve("maven.log").toFile())
+                    .redirectOutput(module.resolve("maven.log").toFile())
                     .start();
             folder.usedBy(maven);
             maven.getOutputStream().close();
             if (maven.waitFor() != 0) {
-                throw new IOException(firstError(lib.resolve("maven.log")));
+                throw new IOException(firstError(module.resolve("maven.log")));
             }
             Path jar = file("-javadoc.jar");
-            Folders.write(jar, Files.readAllBytes(lib.resolve("target").resolve(jar.getFileName())), "rw-r--r--");
+            Folders.write(jar, Files.readAllBytes(module.resolve("target").resolve(jar.getFileName())), "rw-r--r--");
         } catch (IOException e) {
             LOG.warn(
-                    "cannot build the Javadoc, so it is not published; run 'mvn -f lib/pom.xml -Prelease javadoc:jar' for details",
+                    "cannot build the Javadoc, so it is not published; run 'mvn -f lib/pom.xml -Prelease package' for details",
                     "cause",
                     RollcallException.reason(e));
         }
     }
 
-    private ProcessBuilder maven(Path lib) {
+    private ProcessBuilder maven(Path module) {
         ProcessBuilder maven = Program.inCallerEnvironment(List.of(
                 "mvn",
                 "-B",
@@ -64,8 +70,9 @@ record JavadocJar(Path repository, String version) {
                 "-Dstyle.color=never",
                 "-Dmaven.repo.local=" + repository.toAbsolutePath(),
                 "-f",
-                lib + "/pom.xml",
+                module + "/pom.xml",
                 "-Prelease",
+                "dependency:unpack-dependencies@sources",
                 "javadoc:jar"));
         maven.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (theirs, ours) -> ours + " " + theirs);
         maven.environment().putIfAbsent("JAVA_HOME", JavaCommand.OWN_HOME.toString());

@@ -24,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
 final class PublishedFiles {
     private static final String OPERATOR_SCRIPTS = "examples/operator";
     private static final Pattern VERSION = Pattern.compile("<version>([^<]+)</version>");
+    private static final Pattern MODULE = Pattern.compile("<module>(?:[^<]*/)?([^</]+)</module>");
     private static final List<String> CHECKSUMMED = List.of(
             "maven",
             "scripts",
@@ -123,16 +124,16 @@ final class PublishedFiles {
         }
     }
 
+    /** Adds every artifact of a version. The merged jar comes last, because it marks the version as published. */
     private void addLibrary(String release) throws IOException {
         List<String> files = new ArrayList<>(
                 List.of(artifact("rollcall-parent", release, ".pom"), artifact("rollcall", release, ".pom")));
-        // Earlier releases do not have all of these.
-        Stream.of(
-                        artifact("rollcall", release, "-sources.jar"),
-                        artifact("rollcall-all", release, ".pom"),
-                        artifact("rollcall-all", release, ".jar"))
-                .filter(file -> Files.exists(repository.resolve(file)))
-                .forEach(files::add);
+        List<String> optional = new ArrayList<>(List.of(artifact("rollcall", release, "-sources.jar")));
+        for (String module : modules(release)) {
+            Stream.of(".pom", "-sources.jar", ".jar")
+                    .forEach(ending -> optional.add(artifact(module, release, ending)));
+        }
+        optional.stream().filter(file -> Files.exists(repository.resolve(file))).forEach(files::add);
         if (new JavadocJar(repository, release).isCurrent()) {
             files.add(artifact("rollcall", release, "-javadoc.jar"));
         }
@@ -144,6 +145,24 @@ final class PublishedFiles {
             Folders.write(maven.resolve(file + ".sha1"), Digests.hex("SHA-1", content));
             Folders.write(maven.resolve(file + ".sha256"), Digests.hex("SHA-256", content));
         }
+    }
+
+    /**
+     * Returns the artifacts beside {@code rollcall} and its parent that a version can have. The installed list of modules names them,
+     * because a Maven repository can also contain artifacts that must not be published, such as the tests.
+     */
+    private List<String> modules(String release) throws IOException {
+        Path list = repository.resolve(artifact("rollcall-lib", release, ".pom"));
+        if (!Files.exists(list)) {
+            return List.of("rollcall-all");
+        }
+        List<String> modules = new ArrayList<>(List.of("rollcall-lib"));
+        MODULE.matcher(Files.readString(list))
+                .results()
+                .map(module -> module.group(1))
+                .filter(name -> !name.equals("rollcall"))
+                .forEach(name -> modules.add("rollcall-" + name));
+        return modules;
     }
 
     /** Writes an earlier release's scripts unchanged, with a catalog of its tools and its operator scripts. */
