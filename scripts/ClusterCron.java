@@ -1,14 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall:0.13.0
-//DEPS io.etcd:jetcd-core
-//DEPS software.amazon.awssdk:elasticloadbalancing
-//DEPS software.amazon.awssdk:elasticloadbalancingv2
-//DEPS software.amazon.awssdk:sts
-//DEPS software.amazon.awssdk:url-connection-client
-//DEPS software.amazon.awssdk:autoscaling
-//DEPS software.amazon.awssdk:s3
+//DEPS io.github.rollcall:rollcall-clustercron:0.13.0
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
@@ -272,21 +265,10 @@ class ClusterCron extends Tool {
     }
 }
 
-// The following lines tune the JVM. JBang reads its directives anywhere in the file.
-// The serial collector and the first-tier compiler need the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Without MaxFDLimit, a command keeps the caller's limit of open files.
-// Without UsePerfData, the JVM writes no file to /tmp.
-// Netty's buffer pools would only cost memory.
-// Netty's flight recorder events would slow down the start.
-// The heap is limited, because the default sizes grow with the memory of the host.
-// A young generation of 12 MiB needs few collections at startup.
+// These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms16m -Xmn12m -Xmx64m
 //RUNTIME_OPTIONS -XX:-MaxFDLimit -XX:-UsePerfData
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

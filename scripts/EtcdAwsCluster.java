@@ -1,16 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall:0.13.0
-//DEPS software.amazon.awssdk:autoscaling
-//DEPS software.amazon.awssdk:ec2
-//DEPS software.amazon.awssdk:s3
-//DEPS software.amazon.awssdk:sts
-//DEPS software.amazon.awssdk:url-connection-client
-//DEPS io.etcd:jetcd-core
-//DEPS io.prometheus:prometheus-metrics-core
-//DEPS io.prometheus:prometheus-metrics-exposition-textformats
-//DEPS net.java.dev.jna:jna
+//DEPS io.github.rollcall:rollcall-etcd-aws-cluster:0.13.0
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;
@@ -251,28 +242,15 @@ class EtcdAwsCluster extends Tool {
     }
 }
 
-// The following lines tune the JVM. JBang reads its directives anywhere in the file.
-// The serial collector needs the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Netty's buffer pools would only cost memory.
-// Netty's flight recorder events would slow down the start.
-// Allowing native access avoids warnings on JDK 24 and later.
-// The heap starts small and is limited, because the default sizes grow with the memory of the host.
+// These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:CompileThresholdScaling=3 -Xms16m -Xmx64m
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED
-// Only the optimizing compiler uses the processor's SHA and AES instructions, which large backups need.
-// It costs CPU time at startup, so it is held back for everything except the digest and the TLS cipher.
-// Without CompileCommand=quiet, the JVM would print these settings on stdout.
 //RUNTIME_OPTIONS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000
 //RUNTIME_OPTIONS -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000 -XX:CompileCommand=quiet
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.0002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.0002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0002
-// All other code would keep collecting profiles for that compiler, which costs a backup a sixth of its CPU time.
 //RUNTIME_OPTIONS -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileBranches
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

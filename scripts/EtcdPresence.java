@@ -1,20 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall:0.13.0
-//DEPS software.amazon.awssdk:autoscaling
-//DEPS software.amazon.awssdk:elasticloadbalancing
-//DEPS software.amazon.awssdk:elasticloadbalancingv2
-//DEPS software.amazon.awssdk:route53
-//DEPS software.amazon.awssdk:sts
-//DEPS software.amazon.awssdk:url-connection-client
-//DEPS io.etcd:jetcd-core
-//DEPS com.github.docker-java:docker-java-core
-//DEPS com.github.docker-java:docker-java-transport-httpclient5:3.7.1
-//DEPS org.apache.httpcomponents.client5:httpclient5:5.6.5
-//DEPS io.prometheus:prometheus-metrics-core
-//DEPS io.prometheus:prometheus-metrics-exposition-textformats
-//DEPS net.java.dev.jna:jna
+//DEPS io.github.rollcall:rollcall-etcd-presence:0.13.0
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.check.CheckOptions;
@@ -122,22 +109,12 @@ class EtcdPresence extends Tool {
     }
 }
 
-// The following lines tune the JVM. JBang reads its directives anywhere in the file.
-// The serial collector and the first-tier compiler need the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Netty's buffer pools would only cost memory.
-// Netty's flight recorder events would slow down the start.
-// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
-// Allowing native access avoids warnings on JDK 24 and later.
-// The heap starts small, because the default size grows with the memory of the host.
+// These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xms8m
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false
 //RUNTIME_OPTIONS -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -Dio.netty.allocator.type=unpooled
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=30000
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

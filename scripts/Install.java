@@ -1,8 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall:0.13.0
-//DEPS org.ow2.asm:asm
+//DEPS io.github.rollcall:rollcall-install:0.13.0
 
 import io.github.rollcall.install.Bundle;
 import io.github.rollcall.install.GitInstallation;
@@ -136,11 +135,7 @@ class Install extends Tool {
     }
 }
 
-// The following lines tune the JVM. JBang reads its directives anywhere in the file.
-// The serial collector and the first-tier compiler need the least memory and CPU time.
-// The heap limit leaves room for the other JVMs that this script starts.
+// These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

@@ -1,17 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall:0.13.0
-//DEPS software.amazon.awssdk:autoscaling
-//DEPS software.amazon.awssdk:elasticloadbalancing
-//DEPS software.amazon.awssdk:elasticloadbalancingv2
-//DEPS software.amazon.awssdk:route53
-//DEPS software.amazon.awssdk:sts
-//DEPS software.amazon.awssdk:url-connection-client
-//DEPS io.etcd:jetcd-core
-//DEPS io.prometheus:prometheus-metrics-core
-//DEPS io.prometheus:prometheus-metrics-exposition-textformats
-//DEPS net.java.dev.jna:jna
+//DEPS io.github.rollcall:rollcall-lbmanager:0.13.0
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.check.CheckOptions;
@@ -22,8 +12,6 @@ import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.*;
 import io.github.rollcall.tool.ExitCode;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.*;
 import software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient;
 
@@ -63,36 +51,9 @@ class LbManager extends Tool {
         Tool.main(new LbManager(), args);
     }
 
-    /**
-     * Starts run without the other commands, because picocli builds the options of all commands at every start. They are needed
-     * only for their own names, help, the check of a unit, and Go-style options.
-     */
-    @Override
-    public Tool commandFor(String... args) {
-        var other = Pattern.compile("(?i)-*(plan|status|announce|purge|import-v2|help|check-unit)|-(?!-|v+$)");
-        boolean isRun = args.length == 0 || args[0].equals("run") || args[0].startsWith("-");
-        return isRun && Stream.of(args).noneMatch(word -> other.matcher(word).lookingAt()) ? new OnlyRun() : this;
-    }
-
     @Override
     public Integer call() {
         throw usage("expected a command");
-    }
-
-    @Command(
-            name = "lbmanager",
-            subcommands = {Run.class, OnlyRun.OtherNames.class})
-    static class OnlyRun extends Tool {
-        /** A usage error lists these names. */
-        @Command(
-                name = "plan",
-                aliases = {"status", "announce", "purge", "import-v2"})
-        static class OtherNames {}
-
-        @Override
-        public Integer call() {
-            throw usage("expected a command");
-        }
     }
 
     @Command(
@@ -328,25 +289,12 @@ class LbManager extends Tool {
     }
 }
 
-// The following lines tune the JVM. JBang reads its directives anywhere in the file.
-// The serial collector and the first-tier compiler need the least memory and CPU time.
-// CompileThresholdScaling avoids compiling code that runs only at startup.
-// The reflection properties avoid generating classes at startup.
-// Netty's flight recorder events would slow down the start.
-// A young generation of 24 MiB holds the garbage of a resync, which would otherwise fill the old generation.
-// The heap starts small, but without -Xms, which could conflict with a user's -Xmx.
-// After a peak, a full collection compacts the whole heap and shrinks it to the free ratios.
-// Netty's pools would keep the buffers of the largest response.
-// TrimNativeHeapInterval returns freed memory to the system, on a JDK that supports it.
-// Allowing native access avoids warnings on JDK 24 and later.
-// The heap may use 60% of the memory, because the default of 25% holds too few keys on a small host.
+// These options make the JVM start faster and use less memory. See docs/java.md#the-options-in-the-scripts.
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -Xmn24m
 //RUNTIME_OPTIONS -XX:InitialRAMPercentage=0 -XX:MaxRAMPercentage=60
 //RUNTIME_OPTIONS -XX:MarkSweepAlwaysCompactCount=1 -XX:-ShrinkHeapInSteps -Dio.netty.allocator.type=unpooled
 //RUNTIME_OPTIONS -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 --enable-native-access=ALL-UNNAMED
 //RUNTIME_OPTIONS -Djdk.reflect.useNativeAccessorOnly=true -Dsun.reflect.inflationThreshold=10000
 //RUNTIME_OPTIONS -Dio.netty.jfr.enabled=false -XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=5000
-// The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-// Inline concatenation generates no classes at startup, and javac is faster with the first-tier compiler.
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1

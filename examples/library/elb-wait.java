@@ -1,10 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall:0.13.0
-//DEPS software.amazon.awssdk:elasticloadbalancing
-//DEPS software.amazon.awssdk:sts
-//DEPS software.amazon.awssdk:url-connection-client
+//DEPS io.github.rollcall:rollcall-loadbalancer:0.13.0
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.loadbalancer.ClassicLoadBalancer;

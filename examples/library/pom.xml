@@ -23,19 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.rollcall</groupId>
-      <artifactId>rollcall</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>elasticloadbalancingv2</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
+      <artifactId>rollcall-loadbalancer</artifactId>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>

@@ -3,7 +3,7 @@
 // Usage: who-is-master.jsh FLEET...
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall-all:0.13.0
+//DEPS io.github.rollcall:rollcall-scripting:0.13.0
 
 import io.github.rollcall.aws.AwsOptions
 import io.github.rollcall.script.*

@@ -80,11 +80,13 @@ class CatalogTest {
                 .containsExactly("--release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1");
     }
 
-    /** Otherwise JDK 24 and later print a warning when the tool notifies systemd. */
+    /** Otherwise JDK 24 and later print a warning when the tool notifies systemd. The shell only passes JNA on to scripts. */
     @ParameterizedTest
     @MethodSource("names")
     void aScriptThatUsesJnaAllowsNativeAccess(String alias) throws IOException {
-        boolean usesJna = directives(script(alias), "DEPS").contains("net.java.dev.jna:jna");
+        boolean usesJna = !alias.equals("shell")
+                && jars(alias).stream()
+                        .anyMatch(jar -> jar.getFileName().toString().startsWith("jna-"));
         String options = String.join(" ", directives(script(alias), "RUNTIME_OPTIONS"));
 
         assertThat(!usesJna || options.contains("--enable-native-access=ALL-UNNAMED"))
