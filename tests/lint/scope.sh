@@ -2,7 +2,8 @@
 # Decides which files the formatter and the linters check. A file that equals the upstream branch has already passed them in CI.
 
 # A change to one of these paths can cause a finding in any file. The POMs also determine the class path of the linters.
-lint_settings=(pom.xml lib/pom.xml tests/pom.xml tests/lint tests/run tests/src/test/java/io/github/rollcall/checks)
+lint_settings=(pom.xml tests/pom.xml tests/lint tests/run tests/src/test/java/io/github/rollcall/checks)
+while read -r pom; do lint_settings+=("$pom"); done < <(cd "$root" && find lib -name target -prune -o -name pom.xml -print 2>/dev/null)
 
 # Prints the files below the given paths that differ from the upstream branch, including uncommitted and untracked files.
 changed_files() {
@@ -34,12 +35,12 @@ choose_lint_scope() {
   say "linting every file, because $reason"
 }
 
-# Maven and the quick tier skip the files that passed in an earlier run. Those results are valid only for the same settings.
+# The quick tier skips the files that passed in an earlier run. Those results are valid only for the same settings.
 forget_outdated_results() {
   local sums
   sums=$(find "${lint_settings[@]}" -type f -exec cksum {} + | sort)
   [ "$sums" != "$(cat tests/target/lint-settings.txt 2>/dev/null)" ] || return 0
-  rm -rf lib/target/checks tests/target/passed-*.txt
+  rm -f tests/target/passed-*.txt
   echo "$sums" >tests/target/lint-settings.txt
 }
 
@@ -47,19 +48,9 @@ lints_java() {
   [ "$lint" = all ] || grep -q '\.java$' "$lint_list"
 }
 
-# Sets checks to Maven's options for the formatter, and for Error Prone on the exempt files of the library.
+# Sets checks to Maven's options for the formatter.
 choose_maven_checks() {
-  local exempt
-  exempt=$(sed -n '\:^lib/src/main/java/:p' tests/lint/exempt.txt)
-  checks=()
-  if [ "$lint" = changed ]; then
-    exempt=$(grep -Fx -f "$lint_list" <<<"$exempt" || true)
-    # Spotless takes a comma-separated list of regular expressions, so a dot replaces each special character.
-    checks+=("-DspotlessFiles=$(sed -n '/\.java$/{s:[^A-Za-z0-9/]:.:g;s:^:.*/:p;}' "$lint_list" | paste -sd, -)")
-  fi
-  if [ "$tier" = quick ] || [ -z "$exempt" ]; then
-    checks+=(-N)
-  else
-    checks+=(-Pchecks -pl ".,lib" "-Drollcall.checked=$(paste -sd, - <<<"${exempt//lib\/src\/main\/java\//}")")
-  fi
+  checks=(-N)
+  # Spotless takes a comma-separated list of regular expressions, so a dot replaces each special character.
+  [ "$lint" != changed ] || checks+=("-DspotlessFiles=$(sed -n '/\.java$/{s:[^A-Za-z0-9/]:.:g;s:^:.*/:p;}' "$lint_list" | paste -sd, -)")
 }

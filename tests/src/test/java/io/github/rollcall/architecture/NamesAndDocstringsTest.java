@@ -7,6 +7,7 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.TreePathScanner;
+import io.github.rollcall.harness.Library;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ class NamesAndDocstringsTest {
     @Test
     void whatIsPublicHasADocstring() throws IOException {
         List<String> undocumented = new ArrayList<>();
-        for (Parsed source : Parsed.all("lib/src/main/java")) {
+        for (Parsed source : Parsed.all(Library.sources())) {
             new TreePathScanner<Void, Boolean>() {
                 @Override
                 public Void visitClass(ClassTree type, Boolean outerIsPublic) {

@@ -15,7 +15,9 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.github.rollcall.compatibility.Promise;
 import io.github.rollcall.etcdcluster.backup.Snapshot;
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.lifecycle.Progress;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PackagesTest {
     private static final String ROOT = "io.github.rollcall.";
 
-    /** What tools share: each package with those below it. */
+    /** These packages may use only the listed ones, although their modules can reach more. */
     private static final Map<String, List<String>> SHARED = Map.of(
             "tool", List.of(),
             "check", List.of("tool"),
@@ -38,7 +40,6 @@ class PackagesTest {
             "aws", List.of("ec2", "check", "tool"),
             "loadbalancer", List.of("aws", "ec2", "check", "tool"),
             "etcd", List.of("check", "tool"),
-            "lifecycle", List.of("aws", "ec2", "process", "check", "tool"),
             "membership", List.of("lifecycle", "etcd", "loadbalancer", "aws", "ec2", "check", "tool"));
 
     private static final List<String> TOOLS =
@@ -59,6 +60,17 @@ class PackagesTest {
 
     static Stream<String> tools() {
         return TOOLS.stream();
+    }
+
+    /** A rule passes for a module whose classes are missing from the class path. */
+    @Test
+    void everySourceFileIsChecked() throws IOException {
+        assertThat(Library.sources())
+                .map(file -> file.toString()
+                        .replaceAll(".*/src/main/java/|\\.java$", "")
+                        .replace('/', '.'))
+                .filteredOn(name -> !name.endsWith(".package-info") && !LIBRARY.contain(name))
+                .isEmpty();
     }
 
     @Test
@@ -134,19 +146,6 @@ class PackagesTest {
                 .resideInAPackage(ROOT + name + "..")
                 .should()
                 .dependOnClassesThat(ours(c -> allowed.stream().noneMatch(other -> isIn(c, other))))
-                .allowEmptyShould(true)
-                .check(LIBRARY);
-    }
-
-    @ParameterizedTest
-    @MethodSource("tools")
-    void aToolDoesNotKnowAnotherTool(String name) {
-        noClasses()
-                .that()
-                .resideInAPackage(ROOT + name + "..")
-                .should()
-                .dependOnClassesThat(
-                        ours(c -> !isIn(c, name) && SHARED.keySet().stream().noneMatch(other -> isIn(c, other))))
                 .allowEmptyShould(true)
                 .check(LIBRARY);
     }
@@ -240,11 +239,6 @@ class PackagesTest {
         only("io.etcd..", "etcd");
         only("io.grpc..", "etcd");
         only("io.netty..", "etcd");
-    }
-
-    @Test
-    void typesOfDockerJavaStayInContainers() {
-        only("com.github.dockerjava..", "containers");
     }
 
     @Test

@@ -16,12 +16,8 @@ import javax.tools.ToolProvider;
 
 /** A source file of the project as the compiler reads it. */
 record Parsed(CompilationUnitTree unit, DocTrees trees) {
-    /** Every Java file below these folders of the project. */
-    static List<Parsed> all(String... folders) throws IOException {
-        List<Path> sources = new ArrayList<>();
-        for (String folder : folders) {
-            sources.addAll(files(folder));
-        }
+    /** Parses the given Java files. */
+    static List<Parsed> all(List<Path> sources) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             JavacTask parser = (JavacTask)

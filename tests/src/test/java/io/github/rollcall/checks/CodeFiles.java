@@ -28,6 +28,18 @@ final class CodeFiles {
                 .toList();
     }
 
+    /** Returns the exempt Java files of the library. */
+    static List<String> exemptSource() throws IOException {
+        return exempt().stream()
+                .filter(file -> file.startsWith("lib/") && file.endsWith(".java"))
+                .toList();
+    }
+
+    /** Returns the path that a file had before the library was split into modules. */
+    static String withoutModule(String file) {
+        return file.replaceFirst("^lib/.*/src/main/", "lib/src/main/");
+    }
+
     /** Returns the new Java files of the library, the scripts and the examples. */
     static List<String> newSource() throws IOException {
         return notExempt().stream()

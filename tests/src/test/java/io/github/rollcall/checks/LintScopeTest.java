@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Tag(Tier.SLOW)
 class LintScopeTest {
-    private static final String SOURCES = "lib/src/main/java/";
+    private static final String SOURCES = "lib/core/src/main/java/";
     private static final String LINTERS = "tests/src/test/java/io/github/rollcall/checks/Linters.java";
     private static final List<String> FILES = Stream.of("Committed", "Staged", "Edited", "Untracked", "Unchanged")
             .map(name -> SOURCES + name + ".java")
@@ -123,12 +123,14 @@ class LintScopeTest {
     }
 
     @Test
-    void errorProneGetsAChangedExemptFile() throws IOException {
+    void theLintersGetAChangedExemptFile() throws IOException {
         append(SOURCES + "Old.java", "\n");
 
         run("tests/run");
 
-        assertThat(recorded("checks")).contains("-Pchecks", "-Drollcall.checked=Old.java");
+        assertThat(recorded("downloads")).contains("linters");
+        assertThat(LintScope.of(properties("tests")).select(List.of(SOURCES + "Old.java", SOURCES + "Older.java")))
+                .containsExactly(SOURCES + "Old.java");
     }
 
     @ParameterizedTest
@@ -155,6 +157,7 @@ class LintScopeTest {
             strings = {
                 "pom.xml",
                 "lib/pom.xml",
+                "lib/shared/aws/pom.xml",
                 "tests/pom.xml",
                 "tests/run",
                 "tests/lint/exempt.txt",
@@ -186,7 +189,7 @@ class LintScopeTest {
         "echo >>pom.xml && tests/run --quick, false"
     })
     void earlierResultsCountOnlyForTheSameSettings(String command, boolean kept) throws IOException {
-        List<String> results = List.of("tests/target/passed-source.txt", "lib/target/checks/classes/Old.class");
+        List<String> results = List.of("tests/target/passed-source.txt", "tests/target/passed-exempt.txt");
         run("tests/run --quick");
         for (String result : results) {
             append(result, "passed\n");
@@ -201,9 +204,7 @@ class LintScopeTest {
         assertThat(run.err()).contains("linting every file, because " + reason).doesNotContain("of changed files");
         assertThat(linted()).isEqualTo(FILES);
         assertThat(recorded("downloads")).contains("linters");
-        assertThat(recorded("checks"))
-                .contains("-Pchecks", "-Drollcall.checked=Old.java,Older.java")
-                .noneMatch(option -> option.startsWith("-Dspotless"));
+        assertThat(recorded("checks")).contains("-N").noneMatch(option -> option.startsWith("-Dspotless"));
     }
 
     /** Returns the files that {@link NewCodeTest} selects with the properties that Maven has received. */

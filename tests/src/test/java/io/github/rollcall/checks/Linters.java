@@ -26,6 +26,24 @@ final class Linters {
     /** Every default check applies except one, because a JBang script is in the default package. */
     private static final String ERROR_PRONE = "-Xplugin:ErrorProne -Xep:DefaultPackage:OFF";
 
+    /** These checks find faults that cost a user something. Only errors fail an exempt file. */
+    private static final String FAULTS = Stream.of(
+                    "NonAtomicVolatileUpdate",
+                    "DoubleCheckedLocking",
+                    "SynchronizeOnNonFinalField",
+                    "WaitNotInLoop",
+                    "GuardedBy",
+                    "UnsynchronizedOverridesSynchronized",
+                    "DefaultCharset",
+                    "IntLongMath",
+                    "NarrowCalculation",
+                    "UnusedVariable",
+                    "UnusedMethod",
+                    "MissingOverride",
+                    "InvalidLink")
+            .map(check -> " -Xep:" + check + ":ERROR")
+            .collect(Collectors.joining());
+
     /** Matches an at sign and a lowercase letter after white space, unless only a comment's margin precedes them. */
     private static final Pattern TAG_AFTER_TEXT = Pattern.compile("^(?!\\s*(/\\*)?\\*?\\s*@[a-z][^@]*$).*\\s@[a-z]");
 
@@ -36,6 +54,7 @@ final class Linters {
         return javac(
                 files,
                 classes,
+                "-Werror",
                 // The three exceptions concern the class path and not the checked files.
                 "-Xlint:all,-processing,-classfile,-path",
                 ERROR_PRONE + " -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
@@ -44,7 +63,12 @@ final class Linters {
 
     /** Runs Error Prone's default checks. */
     static Run tests(List<String> files, Path classes) throws IOException {
-        return javac(files, classes, ERROR_PRONE + " -Xep:NullAway:OFF");
+        return javac(files, classes, "-Werror", ERROR_PRONE + " -Xep:NullAway:OFF");
+    }
+
+    /** Runs the checks of Error Prone that also apply to the exempt files of the library. */
+    static Run exempt(List<String> files, Path classes) throws IOException {
+        return javac(files, classes, ERROR_PRONE + " -XepDisableAllWarnings -Xep:NullAway:OFF" + FAULTS);
     }
 
     /** Returns the files in which Checkstyle can have a finding. Its parser is too slow to run it on all files. */
@@ -95,7 +119,7 @@ final class Linters {
         return finished(
                 ToolRunner.command(JDK.resolve("bin/javac").toString())
                         .args(options.toArray(String[]::new))
-                        .args("-Werror", "-proc:none", "-implicit:none", "-encoding", "UTF-8")
+                        .args("-proc:none", "-implicit:none", "-encoding", "UTF-8")
                         .args("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW")
                         .args("-cp", classPath + ":" + classes, "-d", classes.toString())
                         .args(checks),

@@ -1,5 +1,6 @@
 package io.github.rollcall.checks;
 
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
@@ -13,7 +14,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +53,14 @@ class NewCodeTest {
                 .isNotEmpty()
                 .filteredOn(file -> !isNullMarked(file) && !file.endsWith("/package-info.java"))
                 .isEmpty();
+    }
+
+    @Test
+    void exemptSourcePassesTheChecksForFaults() throws IOException {
+        assertThat(CodeFiles.exemptSource()).isNotEmpty();
+
+        PassedFiles.check(
+                "exempt", scope.select(CodeFiles.exemptSource()), files -> assertClean(Linters.exempt(files, folder)));
     }
 
     @Test
@@ -103,23 +115,38 @@ class NewCodeTest {
     void onlyFilesOfTheLastReleaseAreExempt() throws IOException {
         Run released = git("ls-tree", "-r", "--name-only", Release.V0_2_0.commit());
 
-        assertThat(CodeFiles.exempt()).isSubsetOf(released.out().lines().toList());
+        assertThat(CodeFiles.exempt())
+                .map(CodeFiles::withoutModule)
+                .isSubsetOf(released.out().lines().toList());
     }
 
     @Test
     void noFileReturnsToTheExemptList() throws IOException {
         Run history = git(
                 "log",
-                "--format=",
+                "--format=tformat:commit",
                 "--patch",
                 "--unified=0",
                 Release.V0_2_0.commit() + "..HEAD",
                 "--",
                 CodeFiles.EXEMPT.toString());
 
-        assertThat(CodeFiles.exempt())
-                .filteredOn(file -> history.out().contains("\n-" + file + "\n"))
-                .isEmpty();
+        // A commit that moves a file to a module deletes its line and adds another.
+        Set<String> deleted = new HashSet<>();
+        for (String commit : history.out().split("(?m)^commit$", -1)) {
+            Set<String> added = changedLines(commit, "+");
+            changedLines(commit, "-").stream().filter(not(added::contains)).forEach(deleted::add);
+        }
+
+        assertThat(deleted).isNotEmpty();
+        assertThat(CodeFiles.exempt()).map(CodeFiles::withoutModule).doesNotContainAnyElementsOf(deleted);
+    }
+
+    private static Set<String> changedLines(String patch, String sign) {
+        return patch.lines()
+                .filter(line -> line.startsWith(sign) && !line.startsWith(sign + sign))
+                .map(line -> CodeFiles.withoutModule(line.substring(1)))
+                .collect(Collectors.toSet());
     }
 
     @Test
@@ -153,6 +180,7 @@ class NewCodeTest {
         assertRejected(Linters.source(java, folder), "[NullAway]");
         assertRejected(Linters.source(raw, folder), "[rawtypes]");
         assertRejected(Linters.tests(java, folder), "[UnusedVariable]");
+        assertRejected(Linters.exempt(java, folder), "[UnusedVariable]");
         assertRejected(Linters.javadoc(Linters.withPossibleBlockTag(java)), "[JavadocBlockTagLocation]");
         assertRejected(Linters.shell(shell), "SC2086");
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.tool.Tool;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -16,7 +16,6 @@ import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +38,7 @@ class LibraryApiTest {
     @Test
     void noPublicMemberOfTheLastReleaseIsRemovedOrChanged() throws Exception {
         Path release = Release.newest().export(folder.resolve("release"));
-        Path before = compiled("before", sources(release.resolve("lib/src/main/java")));
+        Path before = compiled("before", Library.sources(release));
 
         assertThat(incompatibilities(before, library())).isEmpty();
     }
@@ -108,7 +107,7 @@ class LibraryApiTest {
     }
 
     /** Returns japicmp's report of the source and binary incompatibilities, or an empty string if there are none. */
-    private static String incompatibilities(Path before, Path after) {
+    private static String incompatibilities(Path before, Path... after) {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.setAccessModifier(AccessModifier.PROTECTED);
         comparison
@@ -116,7 +115,11 @@ class LibraryApiTest {
                 .addAll(List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
                         .split(":")));
         List<JApiClass> classes = new ArrayList<>(new JarArchiveComparator(comparison)
-                .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
+                .compare(
+                        List.of(new JApiCmpArchive(before.toFile(), "before")),
+                        Stream.of(after)
+                                .map(jar -> new JApiCmpArchive(jar.toFile(), "after"))
+                                .toList()));
         assertThat(classes).as("compared classes").isNotEmpty();
         classes.removeIf(type -> Promise.excludes(type.getFullyQualifiedName()));
         Set<String> wasPublic = classes.stream()
@@ -143,10 +146,10 @@ class LibraryApiTest {
                 .mapToObj(index -> name.substring(0, index));
     }
 
-    private Path library() throws URISyntaxException {
-        Path location = Path.of(
-                Tool.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        return Files.isDirectory(location) ? jar("library", location) : location;
+    private Path[] library() {
+        return Library.modules().stream()
+                .map(module -> jar(Library.artifact(module), module.resolve("target/classes")))
+                .toArray(Path[]::new);
     }
 
     private Path compiled(String name, List<Path> sources) {

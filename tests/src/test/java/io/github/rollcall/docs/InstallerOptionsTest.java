@@ -14,7 +14,7 @@ class InstallerOptionsTest {
     @Test
     void theTableHasTheOptionsOfTheHelp() throws IOException {
         String script = Files.readString(
-                ToolRunner.root().resolve("lib/src/main/resources/io/github/rollcall/install/install.sh"));
+                ToolRunner.root().resolve("lib/install/src/main/resources/io/github/rollcall/install/install.sh"));
         String table = Page.named("install-reference.md")
                 .text()
                 .split("# Options of the installer\n", 2)[1]

@@ -2,6 +2,7 @@ package io.github.rollcall.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,10 +25,14 @@ class NamedSectionsTest {
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^\\s*(#|//|/\\*|\\*).*");
     private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"lib/src/main", "examples/prometheus"})
-    void theMessagesAndTheAlertsNameSections(String folder) throws IOException {
-        assertThat(referencesBelow(folder)).isNotEmpty().allMatch(NamedSectionsTest::isSection);
+    @Test
+    void theMessagesNameSections() throws IOException {
+        assertThat(referencesIn(Library.files())).isNotEmpty().allMatch(NamedSectionsTest::isSection);
+    }
+
+    @Test
+    void theAlertsNameSections() throws IOException {
+        assertThat(referencesBelow("examples/prometheus")).isNotEmpty().allMatch(NamedSectionsTest::isSection);
     }
 
     @ParameterizedTest
@@ -49,11 +55,15 @@ class NamedSectionsTest {
     }
 
     private static List<String> referencesBelow(String folder) throws IOException {
-        List<String> references = new ArrayList<>();
         try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                references(Files.readString(file, StandardCharsets.ISO_8859_1)).forEach(references::add);
-            }
+            return referencesIn(files.filter(Files::isRegularFile).toList());
+        }
+    }
+
+    private static List<String> referencesIn(List<Path> files) throws IOException {
+        List<String> references = new ArrayList<>();
+        for (Path file : files) {
+            references(Files.readString(file, StandardCharsets.ISO_8859_1)).forEach(references::add);
         }
         return references;
     }

@@ -2,6 +2,7 @@ package io.github.rollcall.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -52,15 +53,15 @@ class PagesTest {
         Pattern reference = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
         Path readme = ToolRunner.root().resolve("README.md");
         List<String> targets = new ArrayList<>();
-        for (String folder : List.of("lib/src/main", "scripts", "examples", ".github")) {
-            try (Stream<Path> files = Files.walk(ToolRunner.root().resolve(folder))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    reference
-                            .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-                            .results()
-                            .forEach(found -> targets.add(found.group()));
-                }
-            }
+        List<Path> files = new ArrayList<>(Library.files());
+        for (String folder : List.of("scripts", "examples", ".github")) {
+            files.addAll(filesBelow(folder));
+        }
+        for (Path file : files) {
+            reference
+                    .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .forEach(found -> targets.add(found.group()));
         }
         assertThat(targets).isNotEmpty().allSatisfy(target -> assertThat(exists(readme, target))
                 .as(target)
@@ -69,17 +70,13 @@ class PagesTest {
 
     @Test
     void everyClassThatTheArchitectureNamesExists() throws IOException {
-        List<String> sources = new ArrayList<>();
-        for (String folder : List.of("lib/src/main/java", "tests/src")) {
-            try (Stream<Path> files = Files.walk(ToolRunner.root().resolve(folder))) {
-                files.forEach(file -> sources.add(file.getFileName().toString()));
-            }
-        }
+        List<String> sources = Stream.concat(Library.sources().stream(), filesBelow("tests/src").stream())
+                .map(file -> file.getFileName().toString())
+                .toList();
         StringBuilder text =
                 new StringBuilder(Files.readString(ToolRunner.root().resolve("docs/architecture.md")));
-        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
-            for (Path file :
-                    files.filter(path -> path.endsWith("package-info.java")).toList()) {
+        for (Path file : Library.sources()) {
+            if (file.endsWith("package-info.java")) {
                 text.append(Files.readString(file).replaceAll("\\{@code\\s+([^}]+)}", "`$1`"));
             }
         }
@@ -94,6 +91,12 @@ class PagesTest {
                 .isNotEmpty()
                 .filteredOn(name -> !sources.contains(name))
                 .isEmpty();
+    }
+
+    private static List<Path> filesBelow(String folder) throws IOException {
+        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve(folder))) {
+            return files.filter(Files::isRegularFile).toList();
+        }
     }
 
     static boolean exists(Path page, String target) throws IOException {

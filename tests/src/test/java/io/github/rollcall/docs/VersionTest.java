@@ -2,6 +2,7 @@ package io.github.rollcall.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +18,8 @@ import org.junit.jupiter.api.Test;
 /** The version stands in the parent's POM; Maven and JBang want it named in modules and scripts too, where it is the same. */
 class VersionTest {
     private static final Path ROOT = ToolRunner.root();
-    private static final Pattern NAMED =
-            Pattern.compile("io\\.github\\.rollcall:rollcall(?:-parent|-all)?:([0-9][\\w.-]*)"
-                    + "|<artifactId>rollcall-parent</artifactId>\\s*<version>([^<]+)</version>");
+    private static final Pattern NAMED = Pattern.compile("io\\.github\\.rollcall:rollcall[a-z-]*:([0-9][\\w.-]*)"
+            + "|<artifactId>rollcall-(?:parent|lib)</artifactId>\\s*<version>([^<]+)</version>");
 
     @Test
     void everyFileNamesTheVersionOfThePom() throws IOException {
@@ -48,9 +48,10 @@ class VersionTest {
     }
 
     private static List<Path> files() throws IOException {
-        List<Path> files = new ArrayList<>(List.of(ROOT.resolve("pom.xml"), ROOT.resolve("lib/pom.xml")));
-        files.add(ROOT.resolve("tests/pom.xml"));
-        files.add(ROOT.resolve("lib/all/pom.xml"));
+        List<Path> files = new ArrayList<>();
+        Stream.of("", "lib", "lib/compat/rollcall", "lib/compat/all", "tests")
+                .forEach(folder -> files.add(ROOT.resolve(folder).resolve("pom.xml")));
+        Library.modules().forEach(module -> files.add(module.resolve("pom.xml")));
         for (String folder : List.of("scripts", "examples", "docs", "tests/bench.d", "tests/release.d")) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(file -> file.toString().matches(".*\\.(java|jsh|md|xml)"))

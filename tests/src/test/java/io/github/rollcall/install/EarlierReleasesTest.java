@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
@@ -96,17 +97,7 @@ class EarlierReleasesTest {
     @Test
     void aCopyWithoutHistoryNamesTheMissingCommit() throws IOException {
         Path copy = Files.createDirectory(folder.resolve("copy"));
-        Run copied = ToolRunner.command("cp", "-r", "--parents", "jbang", "jbang-catalog.json", "pom.xml")
-                .args(
-                        "lib/pom.xml",
-                        "lib/all",
-                        "lib/bootstrap",
-                        "lib/commit",
-                        "lib/releases",
-                        "lib/src",
-                        copy.toString())
-                .start(ToolRunner.root(), "");
-        assertThat(copied.exit()).as("%s", copied).isZero();
+        Library.copyCheckout(copy);
         Path script = Files.writeString(folder.resolve("Mine.java"), "//DEPS io.github.rollcall:rollcall:0.1.0\n");
 
         Run run = jbangWithout("0.1.0", copy).args(script.toString()).run();

@@ -2,6 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -24,10 +25,7 @@ abstract class GitScene {
     /** Creates a repository whose branch {@code main} has one commit with the sources of the working tree. */
     Path fork() throws IOException {
         Path fork = Files.createDirectory(folder.resolve("fork"));
-        sh(
-                ToolRunner.root(),
-                "cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit lib/bootstrap lib/releases lib/src scripts "
-                        + fork);
+        Library.copyCheckout(fork, "scripts");
         sh(
                 fork,
                 """

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Starts a JVM through the launcher with the options of a tool's script, and reads the resulting heap sizes. */
 class HeapOptionsTest {
     private static final String REPORT = " -Xlog:gc*=warning -XX:+PrintFlagsFinal -version";
-    private static final String FUNCTIONS = "lib/src/main/resources/io/github/rollcall/install/caller-environment.sh";
+    private static final String FUNCTIONS =
+            "lib/install/src/main/resources/io/github/rollcall/install/caller-environment.sh";
     private static final Path JDK = Path.of(System.getProperty("java.home"));
 
     @TempDir

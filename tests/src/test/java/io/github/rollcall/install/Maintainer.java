@@ -2,6 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -23,10 +24,7 @@ public final class Maintainer {
         this.checkout = Files.createDirectory(checkout);
         // The copy's ./jbang then finds the library installed, because the sources are the same.
         ToolRunner.built();
-        GitScene.sh(
-                ToolRunner.root(),
-                "cp -r --parents .github CHANGELOG.md examples jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit"
-                        + " lib/bootstrap lib/releases lib/src scripts " + checkout);
+        Library.copyCheckout(checkout, ".github", "CHANGELOG.md", "examples", "scripts");
         GitScene.sh(
                 checkout,
                 """

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the {@code ExecStopPost} command of {@code server-with-presence.service} with the variables that systemd sets. */
 class ServerFallbackTest {
     private static final String UNIT =
-            "lib/src/main/resources/io/github/rollcall/install/systemd/server-with-presence.service";
+            "lib/install/src/main/resources/io/github/rollcall/install/systemd/server-with-presence.service";
 
     @ParameterizedTest
     @CsvSource({"killed, KILL, true", "exited, 70, true", "exited, 0, false", "exited, 75, false", "exited, 143, false"

@@ -3,6 +3,7 @@ package io.github.rollcall.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -57,7 +58,7 @@ class BootstrapTest {
     /** Where our artifacts are in a Maven repository. */
     private static final String OURS = "io/github/rollcall";
 
-    private static final String ONE_CLASS = "lib/src/main/java/io/github/rollcall/tool/ExitCode.java";
+    private static final String ONE_CLASS = "lib/core/src/main/java/io/github/rollcall/tool/ExitCode.java";
 
     @TempDir
     private Path folder;
@@ -65,19 +66,19 @@ class BootstrapTest {
     /** A clone of this checkout, as far as the bootstrap needs one. */
     private Path clone(String name) throws Exception {
         Path clone = Files.createDirectories(folder.resolve(name));
-        shell("cd '" + ToolRunner.root()
-                + "' && tar -cf - --exclude=target jbang jbang-catalog.json pom.xml lib scripts" + " | tar -xf - -C '"
-                + clone + "'");
+        Library.copyCheckout(clone, "scripts");
         return clone;
     }
 
     /** A checkout whose library is one class: built in half the time. */
     private Path smallCheckout() throws Exception {
         Path checkout = Files.createDirectories(folder.resolve("small"));
-        shell("cd '" + ToolRunner.root()
-                + "' && cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit "
-                + "lib/bootstrap lib/releases lib/src/main/resources/io/github/rollcall/install/caller-environment.sh "
-                + ONE_CLASS + " '" + checkout + "'");
+        Library.copyCheckout(checkout);
+        for (Path source : Library.sources(checkout)) {
+            if (!source.endsWith(ONE_CLASS)) {
+                Files.delete(source);
+            }
+        }
         return checkout;
     }
 
@@ -235,24 +236,34 @@ class BootstrapTest {
 
         Files.writeString(checkout.resolve(ONE_CLASS), before);
         assertThat(start.run().errWithBuilding()).isEmpty();
+
+        Path module = jarOf("rollcall-lbmanager", Path.of(repository));
+        Files.delete(module);
+        assertThat(start.run().errWithBuilding()).contains("installing the Rollcall library");
+        assertThat(module).exists();
     }
 
     private static Path library(Path repository) {
-        String version = ToolRunner.version();
-        return repository.resolve(OURS + "/rollcall/" + version + "/rollcall-" + version + ".jar");
+        return jarOf("rollcall", repository);
+    }
+
+    private static Path jarOf(String artifact, Path repository) {
+        return repository.resolve(OURS + "/%1$s/%2$s/%1$s-%2$s.jar".formatted(artifact, ToolRunner.version()));
     }
 
     /** In a copy by ./jbang, and in the checkout by the Maven that runs this. */
     @Test
     void theLibraryIsTheSameBytesWhereverItIsBuilt() throws Exception {
         ToolRunner.tool("elb-presence");
-        Path installed = library(Servers.repository());
-        Path built = ToolRunner.root().resolve("lib/target").resolve(installed.getFileName());
-        assumeTrue(
-                attribute(built, "Build-Jdk-Spec").equals(attribute(installed, "Build-Jdk-Spec")),
-                "they were built by different JDKs");
+        for (Path module : Library.modules()) {
+            Path installed = jarOf(Library.artifact(module), Servers.repository());
+            Path built = module.resolve("target").resolve(installed.getFileName());
+            assumeTrue(
+                    attribute(built, "Build-Jdk-Spec").equals(attribute(installed, "Build-Jdk-Spec")),
+                    "they were built by different JDKs");
 
-        assertThat(checksums(installed)).isEqualTo(checksums(built));
+            assertThat(checksums(installed)).as("%s", installed).isEqualTo(checksums(built));
+        }
     }
 
     private static String attribute(Path jar, String name) throws IOException {

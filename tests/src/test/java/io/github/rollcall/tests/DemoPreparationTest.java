@@ -2,6 +2,7 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -22,14 +23,10 @@ class DemoPreparationTest {
     private Path folder;
 
     @BeforeEach
-    void copyCheckout() {
-        String copy =
-                "cp -r --parents jbang jbang-catalog.json pom.xml lib/pom.xml lib/all/pom.xml lib/commit lib/bootstrap"
-                        + " lib/src/main/resources \"$0\" && mkdir \"$0/bin\" \"$0/tests\"";
-        assertThat(ToolRunner.command("sh", "-c", copy, folder.toString())
-                        .start(ToolRunner.root(), "")
-                        .exit())
-                .isZero();
+    void copyCheckout() throws IOException {
+        Library.copyCheckout(folder);
+        Files.createDirectory(folder.resolve("bin"));
+        Files.createDirectory(folder.resolve("tests"));
     }
 
     @Test

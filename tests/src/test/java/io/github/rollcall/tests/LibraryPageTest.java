@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
@@ -97,7 +97,7 @@ class LibraryPageTest {
         assertThat(Pattern.compile("//DEPS [^:]+:([^:\\s]+)")
                         .matcher(Files.readString(EXAMPLES.resolve("tg-watch.java")))
                         .results())
-                .hasSize(8)
+                .hasSize(5)
                 .allSatisfy(dependency -> assertThat(folder.resolve("pom.xml"))
                         .content()
                         .contains("<artifactId>" + dependency.group(1) + "<"));
@@ -111,10 +111,9 @@ class LibraryPageTest {
 
     @Test
     void everyNounOfThePageIsInTheLibrary() throws IOException {
-        List<String> sources;
-        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
-            sources = files.map(file -> file.getFileName().toString()).toList();
-        }
+        List<String> sources = Library.sources().stream()
+                .map(file -> file.getFileName().toString())
+                .toList();
         String pages = Files.readString(ToolRunner.root().resolve("docs/library.md"))
                 + Files.readString(ToolRunner.root().resolve("docs/library-reference.md"));
         List<String> nouns = pages.lines()

@@ -123,7 +123,7 @@ class RunStepsTest {
                 .filter(line -> line.startsWith("tests/run --edit"))
                 .findFirst()
                 .orElseThrow();
-        Path classes = Files.createDirectories(clone.resolve("lib/target/classes"));
+        Path classes = Files.createDirectories(clone.resolve("lib/tools/lbmanager/target/classes"));
 
         assertThat(run(command + "\n" + command, "ran 1\nneeds core").exit()).isZero();
         assertThat(steps()).containsExactly("tests", "tests");

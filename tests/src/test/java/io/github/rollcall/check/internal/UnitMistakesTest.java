@@ -3,6 +3,7 @@ package io.github.rollcall.check.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tool.internal.ToolDefaults;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -230,13 +230,11 @@ class UnitMistakesTest implements Systemd {
     void everyVariableThatTheToolsReadIsKnown() throws IOException {
         TreeSet<String> names = new TreeSet<>();
         Pattern variable = Pattern.compile("(?<=\")(CLUSTERCRON|ROLLCALL|ETCDCTL)_[A-Z_]*[A-Z](?=\")");
-        try (Stream<Path> files = Files.walk(ToolRunner.root().resolve("lib/src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                variable.matcher(Files.readString(file))
-                        .results()
-                        .map(MatchResult::group)
-                        .forEach(names::add);
-            }
+        for (Path file : Library.sources()) {
+            variable.matcher(Files.readString(file))
+                    .results()
+                    .map(MatchResult::group)
+                    .forEach(names::add);
         }
         // The launcher sets this variable.
         names.remove("ROLLCALL_LC_ALL");

@@ -28,8 +28,15 @@ class AcceptanceCommandTest {
     @BeforeEach
     void replaceMaven(@TempDir Path checkout) throws IOException {
         Path tests = Files.createDirectories(checkout.resolve("tests/target")).getParent();
-        for (String path :
-                List.of("lib", "scripts", "pom.xml", "tests/aws", "tests/lint", "tests/src", "tests/core.txt")) {
+        for (String path : List.of(
+                "lib",
+                "scripts",
+                "pom.xml",
+                "tests/aws",
+                "tests/modules",
+                "tests/lint",
+                "tests/src",
+                "tests/core.txt")) {
             Files.createSymbolicLink(checkout.resolve(path), ToolRunner.root().resolve(path));
         }
         Files.writeString(

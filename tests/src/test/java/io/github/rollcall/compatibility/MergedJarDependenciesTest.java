@@ -1,4 +1,4 @@
-package io.github.rollcall.docs;
+package io.github.rollcall.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Uses each part of the library with exactly the dependencies that its row in {@code docs/library-reference.md} names. */
+/** Uses each part of the merged jar {@code rollcall} with exactly the dependencies that the manual of 0.12.0 names for it. */
 @Order(3)
-class DependencyTableTest {
+class MergedJarDependenciesTest {
     private static final String ANY_AWS_CALL = "Any AWS call";
 
     private final Moto moto = Moto.shared();
@@ -37,7 +37,7 @@ class DependencyTableTest {
     private Path folder;
 
     private static Map<String, List<String>> rows() throws IOException {
-        String page = Files.readString(ToolRunner.root().resolve("docs/library-reference.md"));
+        String page = Release.V0_12_0.file("docs/library-reference.md");
         Map<String, List<String>> rows = new LinkedHashMap<>();
         page.substring(page.indexOf("| Part | Dependencies |"))
                 .lines()

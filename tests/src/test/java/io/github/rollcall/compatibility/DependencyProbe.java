@@ -1,4 +1,4 @@
-package io.github.rollcall.docs;
+package io.github.rollcall.compatibility;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsErrors;
