@@ -70,7 +70,8 @@ class PagesTest {
 
     @Test
     void everyClassThatTheArchitectureNamesExists() throws IOException {
-        List<String> sources = Stream.concat(Library.sources().stream(), filesBelow("tests/src").stream())
+        List<String> sources = Stream.of(Library.sources(), filesBelow("scripts"), filesBelow("tests/src"))
+                .flatMap(List::stream)
                 .map(file -> file.getFileName().toString())
                 .toList();
         StringBuilder text =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonParser;
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -318,6 +319,23 @@ class PublisherTest {
                     .contains(URL + "/o%27hare%3B%24x")
                     .doesNotContain("INSTALLER_SHA256");
         }
+    }
+
+    @Test
+    void everyListedModuleIsPublishedAndNoOtherArtifact() throws IOException {
+        String list = PublishedFiles.artifact("rollcall-lib", VERSION, ".pom");
+        write(repository.resolve(list), Files.readString(ToolRunner.root().resolve("lib/pom.xml")));
+        List<String> expected = new ArrayList<>(List.of("maven/" + list));
+        for (Path module : Library.modules()) {
+            for (String ending : List.of(".pom", ".jar", "-sources.jar")) {
+                String file = PublishedFiles.artifact(Library.artifact(module), VERSION, ending);
+                write(repository.resolve(file), "content");
+                expected.add("maven/" + file);
+            }
+        }
+        write(repository.resolve(PublishedFiles.artifact("rollcall-tests", VERSION, ".jar")), "after mvn install");
+
+        assertThat(publish().keySet()).containsAll(expected).noneMatch(file -> file.contains("rollcall-tests"));
     }
 
     @Test

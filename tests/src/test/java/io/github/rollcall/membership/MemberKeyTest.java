@@ -3,11 +3,14 @@ package io.github.rollcall.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Tool;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,8 +81,10 @@ class MemberKeyTest {
 
     @Test
     void aKeyIsParsedWithOnlyTheLibraryOnTheClassPath() throws Exception {
-        URL library = MemberKey.class.getProtectionDomain().getCodeSource().getLocation();
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {library}, ClassLoader.getPlatformClassLoader())) {
+        URL[] library = Stream.of(MemberKey.class, Member.class, Tool.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(library, ClassLoader.getPlatformClassLoader())) {
             for (String key : VALID) {
                 assertThat(loader.loadClass(MemberKey.class.getName())
                                 .getMethod("parse", String.class)

@@ -1,6 +1,6 @@
 package io.github.rollcall.tiers;
 
-import io.github.rollcall.tool.Tool;
+import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -39,8 +39,11 @@ final class ServerUse {
             new Call("org/openqa/selenium/chrome/ChromeDriver", CONSTRUCTOR),
             new Call("com/github/tomakehurst/wiremock/WireMockServer", CONSTRUCTOR));
 
-    private static final String LIBRARY =
-            Tool.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+    /** The places from which the tests and the harness are loaded. */
+    private static final List<String> OWN_CODE = Stream.of(ServerUse.class, ToolRunner.class)
+            .map(type ->
+                    type.getProtectionDomain().getCodeSource().getLocation().getPath())
+            .toList();
 
     /** A method. The owner is the internal name of its class, with slashes. */
     record Call(String owner, String method) {}
@@ -127,7 +130,7 @@ final class ServerUse {
     private static Code read(String name) {
         Code code = new Code(new ArrayList<>(), new HashMap<>());
         URL file = name.startsWith("io/github/rollcall/") ? ServerUse.class.getResource("/" + name + ".class") : null;
-        if (file == null || file.getPath().contains(LIBRARY)) {
+        if (file == null || OWN_CODE.stream().noneMatch(file.getPath()::contains)) {
             return code;
         }
         try (InputStream in = file.openStream()) {

@@ -92,11 +92,11 @@ class MissingDependencyTest {
         }
     }
 
-    /** Runs the tool without the jars whose path matches the expression. */
+    /** Runs the tool without the third-party jars whose path matches the expression. */
     private static ToolRunner without(String jars) {
         String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         String path = Stream.of(all.split(":", -1))
-                .filter(jar -> !jar.matches(".*/(" + jars + ")/.*\\.jar"))
+                .filter(jar -> !jar.matches(".*/(" + jars + ")/.*/(?!rollcall-)[^/]*\\.jar"))
                 .collect(Collectors.joining(":"));
         return ToolRunner.command(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1")
                 .args("-cp", path, Mine.class.getName());

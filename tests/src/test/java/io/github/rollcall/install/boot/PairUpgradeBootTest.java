@@ -104,6 +104,8 @@ class PairUpgradeBootTest extends UpgradeScene {
     }
 
     private static void assertVersion(Guest guest, String version) {
-        assertThat(commandLine(guest)).contains("/rollcall-" + version + ".jar", "--take-turns");
+        assertThat(commandLine(guest))
+                .containsPattern("/rollcall-(elb-presence-)?" + version + "\\.jar")
+                .contains("--take-turns");
     }
 }

@@ -84,7 +84,8 @@ class UpgradeBootTest extends UpgradeScene {
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
         guest.sh("systemctl restart " + WebScene.UNIT);
-        assertThat(commandLine(guest)).contains("/usr/lib/rollcall/", "/rollcall-" + ToolRunner.version() + ".jar");
+        assertThat(commandLine(guest))
+                .contains("/usr/lib/rollcall/", "/rollcall-elb-presence-" + ToolRunner.version() + ".jar");
 
         prepareTheRollback(guest, "ExecStart=/usr/bin/");
         assertThat(guide.run(guest, "$dir/old.deb")).contains("\nelb-presence " + LAST);
