@@ -26,6 +26,10 @@ import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.TlsFront;
 import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +40,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 class ClusterCronBench {
     private static final String ELB = "elb: " + ToolRunner.bundleRow("clustercron");
     private static final String ELB_WITH_BOTO3 = "elb: python3 and boto3";
+    private static final String ELB_WITH_PLAIN_JBANG = "elb: plain JBang";
+    private static final String ELB_WITH_JSH = "elb: ./jbang shell with a .jsh script of one line";
     private static final String S3_SLOT = "S3 slot: " + ToolRunner.bundleRow("clustercron");
     private static final String S3_SLOT_WITH_BOTO3 = "S3 slot: python3 and boto3";
 
@@ -119,6 +125,10 @@ class ClusterCronBench {
         Map<String, ToolRunner> map = new LinkedHashMap<>();
         ToolRunner.ways("clustercron")
                 .forEach((name, tool) -> map.put("elb: " + name, tool.args("--instance-id", id, "elb", web)));
+        if (System.getenv("ROLLCALL_BENCH_FULL") != null) {
+            map.put(ELB_WITH_PLAIN_JBANG, plainJbang().args("--instance-id", id, "elb", web));
+            map.put(ELB_WITH_JSH, ToolRunner.tool("shell").args(oneLineScript().toString(), "elb/" + web));
+        }
         if (isThere("aws")) {
             map.put("elb: aws | sort | head", ToolRunner.command("sh", "-c", AWS_ELB, "sh", web, id));
         }
@@ -142,6 +152,26 @@ class ClusterCronBench {
         return map;
     }
 
+    /** Starts clustercron as JBang's own launcher does: it runs the command that JBang prints. */
+    private static ToolRunner plainJbang() {
+        String launcher =
+                "out=$(\"$JAVA_HOME/bin/java\" -cp \"$0/*\" dev.jbang.Main \"$@\"); [ $? = 255 ] && eval \"exec $out\"";
+        return ToolRunner.command(
+                        "bash", "-c", launcher, ToolRunner.jbangsOwnJars().toString())
+                .args("clustercron@" + ToolRunner.root().resolve("jbang-catalog.json"))
+                .env("JBANG_NO_VERSION_CHECK", "true");
+    }
+
+    private static Path oneLineScript() {
+        try {
+            Path script = Files.createTempFile("rollcall-bench", ".jsh");
+            script.toFile().deleteOnExit();
+            return Files.writeString(script, "System.out.println(rc.master(args[0]))\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static Map<String, ToolRunner> inGroup(String id, String job) {
         Map<String, ToolRunner> map = new LinkedHashMap<>();
         ToolRunner.ways("clustercron")
@@ -163,6 +193,11 @@ class ClusterCronBench {
                 aws));
         for (String work : List.of("elb: ", "slot: ", "S3 slot: ")) {
             into.addRatiosToBundle("clustercron", way -> aws.row(work + way));
+        }
+        for (String route : List.of(ELB_WITH_PLAIN_JBANG, ELB_WITH_JSH)) {
+            if (all.containsKey(route)) {
+                into.addRatio(aws.row(route), "relative to bundle", aws.row(ELB));
+            }
         }
         for (String python : List.of(ELB_WITH_BOTO3, S3_SLOT_WITH_BOTO3)) {
             String work = python.substring(0, python.indexOf(':'));
