@@ -8,11 +8,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads the commands that the manual prints. */
 @NullMarked
-final class ManualBlocks {
+public final class ManualBlocks {
     private ManualBlocks() {}
 
     /** Returns the first code block of a page that starts with this text. */
-    static String block(String page, String start) throws IOException {
+    public static String block(String page, String start) throws IOException {
         return Pattern.compile("(?ms)^```\\w+\\n(" + Pattern.quote(start) + ".*?)^```")
                 .matcher(Files.readString(ToolRunner.root().resolve(page)))
                 .results()

@@ -51,7 +51,6 @@ class ReleaseWorkflowTest {
 
     @Test
     void theFirstReleasePassesItsCheckAndAToolRunsByItsNameAlsoAfterTheDefaultBranchHasMovedOn() throws IOException {
-        String byName = block("README.md", "jbang elb-presence@OWNER/REPO/catalog");
         assertTheCheckFails("SHA256SUMS", "Check that the repository is public");
         maintainer.release(bundles);
 
@@ -63,8 +62,22 @@ class ReleaseWorkflowTest {
         assertThat(first.types(block("docs/releasing.md", "jbang trust"))).contains("Usage: elb-presence");
 
         maintainer.startTheNextVersion();
-        assertThat(new Stranger("second").trustsTheRepository().types(byName.replace("--help", "--version")))
+        assertThat(new Stranger("second")
+                        .trustsTheRepository()
+                        .types("jbang elb-presence@OWNER/REPO/catalog --version"))
                 .startsWith("elb-presence " + ToolRunner.version());
+    }
+
+    @Test
+    void eachToolDoesItsMainJobFromThePublishedCatalog() throws IOException {
+        maintainer.release(bundles);
+        CatalogJobs jobs = new Stranger("user").trustsTheRepository().jobs();
+
+        jobs.elbPresence(block("README.md", "jbang catalog add").replace("OWNER/REPO", GitHubStandIn.REPOSITORY));
+        jobs.clustercron();
+        jobs.lbmanager();
+        jobs.etcdAwsCluster();
+        jobs.etcdPresence();
     }
 
     @Test
@@ -184,13 +197,12 @@ class ReleaseWorkflowTest {
     @Test
     @Tag(Tier.LONG)
     void aCheckoutIsACatalogWithoutARelease() throws IOException {
-        Stranger user = new Stranger("user");
+        String job = block("README.md", "jbang catalog add").replaceFirst(".*\n", "");
 
-        String output = user.types("export JBANG_REPO='" + Servers.repository() + "'; cd ../checkout\n"
-                + block("README.md", "./jbang elb-presence --help"));
-
-        assertThat(output.lines().filter(line -> line.startsWith("Usage: elb-presence")))
-                .hasSize(2);
+        new Stranger("user")
+                .jobs()
+                .elbPresence("export JBANG_REPO='" + Servers.repository() + "'; cd ../checkout\n"
+                        + block("README.md", "./jbang --version") + "cd\n" + job);
     }
 
     private Run checkTheRelease() {
@@ -245,9 +257,21 @@ class ReleaseWorkflowTest {
             return this;
         }
 
+        CatalogJobs jobs() {
+            return new CatalogJobs(environment(), home);
+        }
+
         /** Runs commands that must all succeed, and returns their output. */
         String types(String commands) {
-            ToolRunner shell = ToolRunner.command("sh", "-ec", commands.replace("OWNER/REPO", GitHubStandIn.REPOSITORY))
+            Run run = environment()
+                    .args("sh", "-ec", commands.replace("OWNER/REPO", GitHubStandIn.REPOSITORY))
+                    .start(home, "");
+            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
+            return run.out();
+        }
+
+        private ToolRunner environment() {
+            ToolRunner shell = ToolRunner.command()
                     .env("PATH", home.resolve("bin") + ":/usr/bin:/bin")
                     .env("HOME", home.toString())
                     .env("JBANG_DIR", home.resolve(".jbang").toString())
@@ -263,9 +287,7 @@ class ReleaseWorkflowTest {
             for (Map.Entry<String, String> variable : github.curlEnvironment().entrySet()) {
                 shell = shell.env(variable.getKey(), variable.getValue());
             }
-            Run run = shell.start(home, "");
-            assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
-            return run.out();
+            return shell;
         }
     }
 }

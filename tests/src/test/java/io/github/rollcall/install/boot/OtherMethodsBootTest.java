@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.ManualBlocks;
 import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Installs a tool on a guest with the Debian package, the Ansible role or JBang. */
 @Order(1)
@@ -21,13 +23,48 @@ class OtherMethodsBootTest extends WebScene {
 
     /** Provides this machine's JDK, JBang and Maven repository in place of their downloads. */
     private String withJbangFromHere(String recipe) throws Exception {
+        provideJbang();
+        return userData(recipe).replace("https://sh.jbang.dev", url + "/jbang.sh");
+    }
+
+    private void provideJbang() throws Exception {
         publish();
         provideJdkAndJbang(guest);
         Files.writeString(
                 site.resolve("jbang.sh"),
                 "mkdir -p $HOME/.jbang/bin && cat > $HOME/.jbang/bin/jbang <<'END'\n%sEND\nchmod 755 $HOME/.jbang/bin/jbang\n"
                         .formatted(Packed.jbang("java", "/opt/jbang")));
-        return userData(recipe).replace("https://sh.jbang.dev", url + "/jbang.sh");
+    }
+
+    @Test
+    void theShortUserDataRunsAToolFromTheCatalog() throws Exception {
+        provideJbang();
+        String group = moto.targetGroup(TargetTypeEnum.INSTANCE);
+        // The guest's mirror has no JDK, so apt finds this machine's JDK as an installed package.
+        guest.write(
+                "/jdk.status",
+                """
+
+                Package: default-jdk-headless
+                Status: install ok installed
+                Architecture: all
+                Version: 17
+                Maintainer: unknown
+                Description: the JDK of the tests
+                """);
+
+        guest.bootWith(ManualBlocks.block("docs/publishing.md", "#cloud-config")
+                        .replace("https://sh.jbang.dev", url + "/jbang.sh")
+                        .replace("https://github.com/OWNER/REPO/", url + "/")
+                        .replace("OWNER/REPO/catalog", url + "/jbang-catalog.json")
+                        .replace("--target-group web", "--target-group " + group)
+                + "bootcmd: [cat /jdk.status >> /var/lib/dpkg/status]\n");
+
+        assertThat(moto.targets(group))
+                .as(guest::logs)
+                .singleElement()
+                .asString()
+                .startsWith(id);
     }
 
     @Test
