@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
@@ -97,7 +98,10 @@ record CatalogJobs(ToolRunner user, Path home) {
                         .env("DOCKER_HOST", docker.host())
                         .start(home, "")) {
             awaitResult(run, () -> !etcd.all("/").isEmpty());
-            assertThat(etcd.all("/").toString()).contains(container, docker.port(container, "80"));
+            Map<String, String> keys = etcd.all("/");
+            String prefix = "/containers/" + container + "/80/";
+            assertThat(keys.get(prefix + "host") + ":" + keys.get(prefix + "port"))
+                    .isEqualTo(docker.port(container, "80"));
 
             assertSucceeds(run.signal("TERM"));
             assertThat(etcd.all("/")).isEmpty();

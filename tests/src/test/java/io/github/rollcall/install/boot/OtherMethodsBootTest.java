@@ -28,8 +28,9 @@ class OtherMethodsBootTest extends WebScene {
     }
 
     private void provideJbang() throws Exception {
-        publish();
+        // This step also installs the library, which the publication needs.
         provideJdkAndJbang(guest);
+        publish();
         Files.writeString(
                 site.resolve("jbang.sh"),
                 "mkdir -p $HOME/.jbang/bin && cat > $HOME/.jbang/bin/jbang <<'END'\n%sEND\nchmod 755 $HOME/.jbang/bin/jbang\n"
