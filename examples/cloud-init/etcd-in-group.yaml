@@ -11,7 +11,7 @@ write_files:
     append: true
     content: |
       # The hook "join" holds a launch until the member is serving. The hook "leave" holds a termination until it has left.
-      # Remove this line if the group has no lifecycle hooks.
+      # The group needs both hooks. See docs/etcd-aws-cluster-runbook.md#adding-the-lifecycle-hooks
       ROLLCALL_WATCH_OPTIONS="--launch-hook join --termination-hook leave"
       # If enabled, these two lines take backups, and restore the newest one after all instances are lost.
       #ROLLCALL_BACKUP_URL=s3://BUCKET/PREFIX

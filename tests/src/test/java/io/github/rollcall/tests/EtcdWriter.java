@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Puts keys, one after the other, and remembers which were acknowledged; from the start until it is closed. */
-final class EtcdWriter implements AutoCloseable {
+public final class EtcdWriter implements AutoCloseable {
     private final EtcdLab lab;
     private final List<String> acknowledged = new ArrayList<>();
     private final Thread thread = new Thread(this::write, "writer");
     private volatile boolean stopped;
 
-    EtcdWriter(EtcdLab lab) {
+    public EtcdWriter(EtcdLab lab) {
         this.lab = lab;
         thread.start();
     }
@@ -42,12 +42,12 @@ final class EtcdWriter implements AutoCloseable {
     }
 
     /** The keys of all writes that etcd has acknowledged. */
-    List<String> acknowledged() {
+    public List<String> acknowledged() {
         return acknowledged;
     }
 
     /** The keys that are there. */
-    List<String> found() {
+    public List<String> found() {
         try (EtcdConnection client = lab.client()) {
             return client.all("/w/").stream().map(EtcdEntry::key).toList();
         }

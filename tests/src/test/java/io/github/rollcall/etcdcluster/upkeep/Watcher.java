@@ -26,15 +26,21 @@ final class Watcher implements AutoCloseable {
     private final int port = Servers.freePort();
 
     Watcher(String id, String address, List<String> options) {
+        this(id, address, options, "--leave-on spot --launch-hook join --termination-hook leave");
+        hooks.launchHook("join").terminationHook("leave");
+    }
+
+    /** Prepares a daemon whose group has no hooks yet. */
+    Watcher(String id, String address, List<String> options, String lifecycleOptions) {
         metadata = MetadataServer.of(id, address);
-        hooks = new StandInAutoScaling(id, metadata).launchHook("join").terminationHook("leave");
+        hooks = new StandInAutoScaling(id, metadata);
         aws = AwsProxy.before(Moto.shared()).with(hooks);
         tool = InProcess.script("EtcdAwsCluster")
                 .on(metadata)
                 .aws(aws.url())
                 .args(options.toArray(String[]::new))
                 .args("--watch", "--http", "127.0.0.1:" + port)
-                .args("--leave-on", "spot", "--launch-hook", "join", "--termination-hook", "leave");
+                .args(lifecycleOptions.split(" "));
     }
 
     static Watcher of(EtcdLab lab, EtcdLab.Node node) {

@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** A reader with a workstation, a bucket and a {@link Fleet}, who follows one guide. */
 @Tag(Tier.LONG)
-abstract class GuideScene extends BootScene {
+public abstract class GuideScene extends BootScene {
     static final String BUCKET = "operations";
 
     Guide guide;
@@ -57,7 +57,7 @@ abstract class GuideScene extends BootScene {
     }
 
     /** The tests reach their stand-ins through AWS_ENDPOINT_URL, which older versions of the AWS CLI ignore. */
-    static void assumeAwsCli() {
+    public static void assumeAwsCli() {
         String cli = ToolRunner.command("sh", "-c", "aws --version").run().out();
         assumeTrue(
                 cli.matches("(?s)aws-cli/(1\\.(29|[3-9]\\d)|2\\.(1[3-9]|[2-9]\\d))\\..*"),
