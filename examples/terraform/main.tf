@@ -222,6 +222,8 @@ resource "aws_autoscaling_group" "etcd" {
   }
 
   # Instances are replaced one at a time. The maximum percentage allows no more than one extra instance at any size.
+  # If a refresh fails, the old members stay. Apply the old image again, because replacements would still get the new one.
+  # auto_rollback would not help: the provider changes the group's template version before it starts the refresh.
   instance_refresh {
     strategy = "Rolling"
     preferences {
