@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -176,6 +179,80 @@ class SetUpCheckTest {
         assertThat(report.exit()).as("%s", report).isZero();
         assertThat(report.row("store expiration").result()).isEqualTo("warning");
         assertThat(report.row("store expiration").detail()).contains("'daily'", "04 Mar 2026", "empty cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            ''                                                        | warning | has no launch hook and no termination hook
+            LAUNCHING:ABANDON                                         | warning | has no termination hook
+            TERMINATING:CONTINUE                                      | warning | has no launch hook, so
+            LAUNCHING:CONTINUE TERMINATING:ABANDON                    | warning | default result CONTINUE
+            LAUNCHING:ABANDON TERMINATING:CONTINUE                    | ok      | hook-ABANDON
+            LAUNCHING:CONTINUE LAUNCHING:ABANDON TERMINATING:CONTINUE | ok      | hook-ABANDON
+            """)
+    void aStartWarnsUnlessTheGroupHasBothHooks(String hooks, String result, String detail) {
+        String members = hooks.replaceAll(
+                "(\\w+):(\\w+)",
+                "<member><LifecycleHookName>hook-$2</LifecycleHookName><DefaultResult>$2</DefaultResult>"
+                        + "<LifecycleTransition>autoscaling:EC2_INSTANCE_$1</LifecycleTransition></member>");
+        iam.answer(
+                "autoscaling:DescribeLifecycleHooks",
+                request -> RefreshingGroup.response(request, "<LifecycleHooks>" + members + "</LifecycleHooks>"));
+
+        CheckReport report = CheckReport.of(check().run());
+
+        assertThat(report.exit()).as("%s", report).isZero();
+        assertThat(report.row("lifecycle hooks").result()).isEqualTo(result);
+        assertThat(report.row("lifecycle hooks").detail()).contains(detail);
+    }
+
+    @Test
+    void aStartThatMayNotListTheHooksWarnsAndPasses() {
+        iam.enforce(policy("etcd-aws-cluster"));
+
+        CheckReport report = CheckReport.of(check().run());
+
+        assertThat(report.exit()).as("%s", report).isZero();
+        CheckReport.Row row = report.row("lifecycle hooks");
+        assertThat(row.result()).isEqualTo("warning");
+        assertThat(row.detail()).contains("cannot tell", "autoscaling:DescribeLifecycleHooks");
+        assertThat(row.remedy())
+                .containsSubsequence("lifecycle-hooks.json", "etcd-watch", "running nodes", "create the hooks");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            EC2         | ok      | ''
+            ELB         | warning | set the group's health check type to EC2
+            EBS,ELB     | warning | set the group's health check type to EBS
+            VPC_LATTICE | warning | set the group's health check type to EC2
+            """)
+    void bothUnitsWarnAboutTheHealthChecksOfALoadBalancer(String type, String result, String remedy) {
+        String instances = lab.nodes().stream()
+                .map(one -> "<member><InstanceId>" + one.id
+                        + "</InstanceId><LifecycleState>InService</LifecycleState></member>")
+                .collect(Collectors.joining());
+        String groups =
+                """
+                <AutoScalingGroups><member><AutoScalingGroupName>%s</AutoScalingGroupName>
+                <DesiredCapacity>2</DesiredCapacity><HealthCheckType>%s</HealthCheckType>
+                <Instances>%s</Instances></member></AutoScalingGroups>"""
+                        .formatted(lab.group, type, instances);
+        iam.answer("autoscaling:DescribeAutoScalingGroups", request -> RefreshingGroup.response(request, groups));
+
+        for (InProcess unit : List.of(check(), check("--watch"))) {
+            CheckReport report = CheckReport.of(unit.run());
+
+            assertThat(report.exit()).as("%s", report).isZero();
+            assertThat(report.row("group health checks").result()).isEqualTo(result);
+            assertThat(report.row("group health checks").remedy()).isEqualTo(remedy);
+        }
     }
 
     @Test

@@ -25,8 +25,8 @@ import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
  */
 @NullMarked
 public final class HookChecks {
-    static final String LAUNCHING = "autoscaling:EC2_INSTANCE_LAUNCHING";
-    private static final String TERMINATING = "autoscaling:EC2_INSTANCE_TERMINATING";
+    public static final String LAUNCHING = "autoscaling:EC2_INSTANCE_LAUNCHING";
+    public static final String TERMINATING = "autoscaling:EC2_INSTANCE_TERMINATING";
 
     private record Caller(AwsClients aws, InstanceIdentity instance) {}
 
@@ -55,6 +55,13 @@ public final class HookChecks {
         });
     }
 
+    /** Lists the hooks of a group. If the request is denied, the error names the permission. */
+    public static List<LifecycleHook> hooksOf(AutoScalingClient sdk, String group) {
+        return Permission.of("autoscaling:DescribeLifecycleHooks")
+                .call(() -> sdk.describeLifecycleHooks(r -> r.autoScalingGroupName(group)))
+                .lifecycleHooks();
+    }
+
     private static Group group(Caller caller) {
         AutoScalingClient sdk = caller.aws().client(AutoScalingClient.builder());
         String id = caller.instance().id();
@@ -74,9 +81,7 @@ public final class HookChecks {
     }
 
     private static Finding exists(Group group, String name, String option, String transition) {
-        List<LifecycleHook> all = Permission.of("autoscaling:DescribeLifecycleHooks")
-                .call(() -> group.sdk().describeLifecycleHooks(r -> r.autoScalingGroupName(group.name())))
-                .lifecycleHooks();
+        List<LifecycleHook> all = hooksOf(group.sdk(), group.name());
         Optional<LifecycleHook> hook = all.stream()
                 .filter(candidate -> name.equals(candidate.lifecycleHookName()))
                 .findFirst();

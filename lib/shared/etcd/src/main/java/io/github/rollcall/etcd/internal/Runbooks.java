@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Runbooks {
     public static final String CHANGE_SETTING = "docs/install.md#changing-a-setting";
     public static final String UPGRADE = "docs/etcd-aws-cluster-runbook.md#upgrading-etcd";
+    public static final String ADD_HOOKS = "docs/etcd-aws-cluster-runbook.md#adding-the-lifecycle-hooks";
     public static final String VARIABLES = "docs/etcd-aws-cluster-reference.md#etcds-own-variables";
     public static final String TLS = "docs/etcd-aws-cluster-runbook.md#turning-on-tls-in-a-running-cluster";
     public static final String EXISTING_DATA = "docs/etcd-aws-cluster-reference.md#existing-data";

@@ -14,6 +14,7 @@ import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.backup.internal.SpaceNeeded;
 import io.github.rollcall.etcdcluster.internal.check.DiskCheck;
 import io.github.rollcall.etcdcluster.internal.check.GroupPermissions;
+import io.github.rollcall.etcdcluster.internal.check.GroupSettingChecks;
 import io.github.rollcall.etcdcluster.internal.check.ProgramChecks;
 import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.lifecycle.HookOptions;
@@ -37,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Each mode checks the following:
  *
  * <ul>
- *   <li>A start: The group, both ports of every other instance, the quorum, the data directory and its free space, etcd's
- *       version, quota and variables, {@code --output}, and what the next start would do.
+ *   <li>A start: The group with its hooks and health checks, both ports of every other instance, the quorum, the data directory
+ *       and its free space, etcd's version, quota and variables, {@code --output}, and what the next start would do.
  *   <li>A start with a store: Also reading the store, the backup that would be restored and its age, the restore command, and
  *       the space for a restore.
- *   <li>{@code --watch}: The group, both ports of every other instance, the local member, writing to etcd, the notices and
- *       hooks, and everything for {@code --backup}.
+ *   <li>{@code --watch}: The group and its health checks, both ports of every other instance, the local member, writing to
+ *       etcd, the notices and hooks, and everything for {@code --backup}.
  *   <li>{@code --backup}: The quorum, {@code --backup-temp-dir}, listing, writing, reading and deleting in the store, and the
  *       age of the newest backup.
  *   <li>{@code --leave}, {@code --promote}: The quorum, and whether the member could leave or be promoted now.
@@ -161,6 +162,7 @@ public final class SetUpCheck {
             });
             NoticeChecks.add(list, commands.identity, leave, hooks);
             HookChecks.add(list, host.aws(), host.instance(), hooks);
+            new GroupSettingChecks(list, host.aws(), group.map(GroupChecks::name)).addHealthChecks();
             if (store.isPresent()) {
                 backups(list, host.aws())
                         .upload(
@@ -186,6 +188,9 @@ public final class SetUpCheck {
                 .etcd(Finding.notChecked("there is no etcd on the PATH, which is normal if it runs in a container")));
         list.add("etcd version and quota", group, GroupChecks::compatibility);
         list.group("etcd variables", group, (rows, found) -> found.addVariables(rows));
+        GroupSettingChecks settings = new GroupSettingChecks(list, host.aws(), group.map(GroupChecks::name));
+        settings.addHooks();
+        settings.addHealthChecks();
         if (store.isPresent() && !(restore instanceof RestoreChoice.Never)) {
             backups(list, host.aws()).restore(restore, group);
         }
