@@ -79,6 +79,30 @@ class RestoreHistoryTest {
     }
 
     @Test
+    void theFirstBackupAfterAMistypedPrefixNamesTheEarlierData() {
+        String earlier = lab.writeAndBackUp("/data/good");
+        Node empty = lab.loseEverything(1).get(0);
+        lab.group.startAll(List.of(empty), "--backup-url", lab.url("ectd"), "--restore", "latest");
+        lab.group.awaitQuorum();
+        lab.assertEveryMemberHas();
+
+        assertThat(logOfBackup(empty)).containsSubsequence("warning", earlier, "#go-back-to-a-backup");
+        assertThat(logOfBackup(empty)).doesNotContain("warning");
+
+        empty.loseDisk();
+        lab.start(List.of(empty), "--restore", earlier);
+        lab.assertEveryMemberHas("/data/good");
+        assertThat(logOfBackup(empty)).doesNotContain("warning");
+    }
+
+    private String logOfBackup(Node member) {
+        Run backup =
+                lab.tool(member, "--backup", "--endpoints", member.clientUrl()).run();
+        assertThat(backup.exit()).as("%s", backup).isZero();
+        return backup.err();
+    }
+
+    @Test
     void aMemberThatJoinedAfterTheLastBackupPreventsARestore() {
         Node joined;
         try (Run watch = lab.tool(first, "--watch").start()) {

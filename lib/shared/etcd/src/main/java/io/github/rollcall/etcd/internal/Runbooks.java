@@ -20,6 +20,7 @@ public final class Runbooks {
     public static final String FAILED_RESTORE = "docs/etcd-recovery.md#if-a-restore-fails";
     public static final String LOST_QUORUM = "docs/etcd-recovery.md#recover-from-a-lost-quorum";
     public static final String FORCE_NEW_CLUSTER = "docs/etcd-recovery.md#alternative-force-a-new-cluster";
+    public static final String GO_BACK = "docs/etcd-recovery.md#go-back-to-a-backup";
     public static final String REPLACE_MEMBER = "docs/etcd-recovery.md#replace-a-member";
     public static final String NEW_MEMBER = "docs/etcd-recovery.md#join-as-a-new-member";
     public static final String FOUND_AGAIN = "docs/etcd-recovery.md#found-a-cluster-again";

@@ -3,7 +3,9 @@ package io.github.rollcall.etcdcluster.backup;
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.internal.history.BackupResolver;
+import io.github.rollcall.etcdcluster.backup.internal.history.EarlierData;
 import io.github.rollcall.etcdcluster.backup.internal.history.Groups;
 import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
 import io.github.rollcall.etcdcluster.backup.internal.history.History;
@@ -335,10 +337,21 @@ public final class BackupService {
                         "this backup is from a member with a CORRUPT alarm; --restore latest does not use it, and no older"
                                 + " backup is deleted");
             }
-            stored.ifPresent(histories -> Succession.strangers(histories, backup, provenance)
-                    .forEach(other -> log.warn("another cluster's backups are in " + store.url() + ": "
-                            + other.describe() + "; use one prefix per group")));
+            stored.ifPresent(histories -> warnAboutOtherClusters(histories, backup, provenance));
             return backup;
+        }
+    }
+
+    private void warnAboutOtherClusters(Histories before, Backup backup, Provenance provenance) {
+        for (History other : Succession.strangers(before, backup, provenance)) {
+            log.warn("another cluster's backups are in " + store.url() + ": " + other.describe()
+                    + "; use one prefix per group");
+        }
+        for (String key : EarlierData.replacedBy(before, backup, provenance)) {
+            log.warn(
+                    "--restore latest now uses this cluster's backups instead of an earlier cluster's data, which remains in "
+                            + key + "; if this cluster should have that data, follow " + Runbooks.GO_BACK
+                            + " with that key");
         }
     }
 

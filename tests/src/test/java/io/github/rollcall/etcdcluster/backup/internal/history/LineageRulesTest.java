@@ -314,6 +314,44 @@ class LineageRulesTest {
         assertThat(clusters(Succession.strangers(before, backup, provenance))).isEqualTo(strangers);
     }
 
+    /** The last object is the new backup. The result is the objects that its warning names. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            1 g=a h=1; 1 g=a h=1; 2 g=a h=2 r=2                 | 1
+            1 g=a h=1 m=1:x; 2 g=a h=2 r=900 m=2:y              | 0
+            1 g=a h=1 m=1:x; 1 g=a h=2 r=900 m=1:y              | 0
+            1 g=a h=1 m=1:x; 1 g=a h=2 r=2 m=1:x                | 0
+            1 g=a h=1; 2 g=a h=2; 3 g=a h=3 r=2                 | 1
+            1 g=a h=1; 2 g=a h=2 from=0 record; 3 g=a h=3 r=2   | 0
+            1; 2 g=a h=1 r=2                                    | 0
+            # Only the first backup warns, and only about data that it replaces.
+            1 g=a h=1; 2 g=a h=2 r=2; 2 g=a h=2 r=3             | ''
+            1 g=b h=1; 2 g=a h=2 r=2                            | ''
+            1 g=a h=1 corrupt; 2 g=a h=2 r=2                    | ''
+            # The cluster was restored, recovered from a survivor, moved to another group, or upgraded.
+            1 g=a h=1; 2 g=a h=2 from=0 record; 2 g=a h=2 r=2   | ''
+            1 g=a h=1; 2 g=a h=2 r=1000000000                   | ''
+            1 g=a h=1 m=1:x; 2 g=a h=2 r=10 m=2:x               | ''
+            1 g=b h=1; 1 g=a h=2 r=10                           | ''
+            1; 1 g=a h=1 r=10                                   | ''
+            """)
+    void theFirstBackupOfAnEmptyClusterNamesTheEarlierData(String objects, String named) {
+        int last = objects.lastIndexOf("; ");
+        Histories before = store(objects.substring(0, last));
+        Map<String, String> fields = fields(objects.substring(last + 2));
+        Provenance provenance = provenance(fields, NOW);
+        Backup backup = store.add(NOW, number(fields, "cluster", 0), number(fields, "r", 0), provenance);
+
+        assertThat(EarlierData.replacedBy(before, backup, provenance))
+                .isEqualTo(
+                        named.isEmpty()
+                                ? List.of()
+                                : List.of(backups.get(Integer.valueOf(named)).key()));
+    }
+
     /** All times are in minutes after the time in the name of the earlier backup. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({

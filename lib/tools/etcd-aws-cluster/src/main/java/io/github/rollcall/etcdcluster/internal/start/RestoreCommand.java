@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster.internal.start;
 
 import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.internal.history.RestoreRecord;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record RestoreCommand(String program, EtcdVersion version) {
     /** The amount that etcd's recovery guide recommends. */
-    public static final long REVISION_BUMP = 1_000_000_000;
+    public static final long REVISION_BUMP = RestoreRecord.BUMP_STEP;
 
     private static final EtcdVersion V3_5 = new EtcdVersion(3, 5, 0);
     private static final EtcdVersion V3_6 = new EtcdVersion(3, 6, 0);

@@ -31,6 +31,9 @@ public record RestoreRecord(
         Instant time,
         Optional<String> prefix,
         Provenance provenance) {
+    /** A restore raises the revision by a multiple of this number, if etcd can do so. */
+    public static final long BUMP_STEP = 1_000_000_000;
+
     private static final Pattern NAME = Pattern.compile("restore_(\\d{1,15})_([0-9a-f]{1,16})\\.json");
 
     /** Returns true if an object with this name, without the prefix, is a record. */
