@@ -108,6 +108,38 @@ class CronCheckTest {
     }
 
     @Test
+    void aDerivedNameIsAWarningThatNamesTheJobWithTheSameSlots() {
+        S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
+        InProcess slots =
+                Workers.on(group.master(), iam.url()).args("--store=s3://" + bucket + "/cron", "--slot=438000h");
+        String[] job = {"asg", "self", "true"};
+
+        CheckReport report =
+                CheckReport.of(slots.args("--check", "--json").args(job).run());
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.row("job name").result()).isEqualTo("warning");
+        String name = report.row("job name").remedy().replaceFirst("add --job (true-\\w+),.*", "$1");
+        InProcess named = slots.args("--job", name);
+        assertThat(CheckReport.of(named.args("--check", "--json").args(job).run())
+                        .checks())
+                .noneMatch(row -> row.check().equals("job name"));
+        assertThat(slots.args(job).run().exit()).isZero();
+        assertThat(named.args(job).run().exit()).as("the slot is used").isOne();
+        assertThat(check(group.master(), "asg self true").run().out()).doesNotContain("job name");
+    }
+
+    @Test
+    void aDerivedNameThatMayContainASecretIsNotShown() {
+        CheckReport report = CheckReport.of(
+                check(group.master(), "--store=s3://" + bucket + "/cron --slot=1h asg self KEY=a/secret true")
+                        .env("CLUSTERCRON_COMMAND", "KEY=a/secret true")
+                        .run());
+
+        assertThat(report.row("job name").remedy()).contains("clustercron jobs").doesNotContain("secret");
+    }
+
+    @Test
     void aUnitWithoutAHomeIsAWarning() {
         InProcess inUnit = check(group.master(), "asg self true").env("INVOCATION_ID", "1");
 

@@ -94,6 +94,9 @@ public final class CronCheck {
 
     private void addSlot(Checklist list, SlotLength length, Expectation expectation) {
         list.add("time zone", () -> TimeZoneCheck.of(length, job.zone(), cron.variables()));
+        if (cron.job == null) {
+            list.report("job name", derivedName());
+        }
         if (length.isAboutAMonth()) {
             list.report("slot", Finding.warning(SlotLength.MONTH_PROBLEM, SlotLength.MONTH_REMEDY));
         }
@@ -105,6 +108,16 @@ public final class CronCheck {
                                     + Durations.format(every.interval()) + " after each run",
                             "set --expect-every to more than --slot plus the job's duration"));
         }
+    }
+
+    /** The name starts with the command's first word. Unless that is a plain path, it may need quotes or contain a secret. */
+    private Finding derivedName() {
+        boolean isPlainPath = cron.command().get(0).matches("[\\w./+-]+");
+        return Finding.warning(
+                "the name is derived from the command line, so the same command in another directory or for another user"
+                        + " is the same job, and only one of them runs in a slot",
+                "add --job " + (isPlainPath ? job.name() : "with the name that 'clustercron jobs' prints")
+                        + ", which keeps the job's slots, history and pause; give each other job its own name");
     }
 
     private Optional<Finding> ping() {
