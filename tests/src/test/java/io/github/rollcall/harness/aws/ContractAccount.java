@@ -35,13 +35,15 @@ final class ContractAccount {
         domain = name + ".internal";
         clients = run.clients();
         String id = System.getProperty("rollcall.aws.subnet");
-        List<Subnet> subnets = run.setUp
-                .ec2()
-                .describeSubnets(r -> r.filters(
-                        f -> f.name(id == null ? "default-for-az" : "subnet-id").values(id == null ? "true" : id)))
-                .subnets();
+        List<Subnet> subnets = id == null
+                ? DefaultSubnets.find(run)
+                : run.setUp
+                        .ec2()
+                        .describeSubnets(r -> r.filters(f -> f.name("subnet-id").values(id)))
+                        .subnets();
         if (subnets.isEmpty()) {
-            throw new IllegalStateException("no subnet was found; name one with -Drollcall.aws.subnet=ID");
+            throw new IllegalStateException("no subnet was found; name one in a zone that offers "
+                    + DefaultSubnets.INSTANCE_TYPE + " with -Drollcall.aws.subnet=ID");
         }
         subnet = subnets.get(0);
     }
@@ -95,7 +97,7 @@ final class ContractAccount {
     private void createScalingGroup() {
         run.create("launch template " + name, () -> {
             run.setUp.ec2().createLaunchTemplate(r -> r.launchTemplateName(name)
-                    .launchTemplateData(data -> data.imageId(IMAGE).instanceType("t3.micro"))
+                    .launchTemplateData(data -> data.imageId(IMAGE).instanceType(DefaultSubnets.INSTANCE_TYPE))
                     .tagSpecifications(tags -> tags.resourceType(ResourceType.LAUNCH_TEMPLATE)
                             .tags(tag -> tag.key(TAG).value(run.tagValue))));
             return run.cleaner.launchTemplate(name);

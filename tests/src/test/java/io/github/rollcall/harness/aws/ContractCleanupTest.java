@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.aws.internal.s3.Encryption;
 import io.github.rollcall.aws.internal.s3.S3Bucket;
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.TlsFront;
@@ -78,6 +79,26 @@ class ContractCleanupTest {
             assertThat(run.signal("INT").exit()).as("%s", run).isEqualTo(130);
 
             assertThat(resources()).as("%s", run).isEmpty();
+        }
+    }
+
+    @Test
+    void theGroupIsInAZoneThatOffersItsInstanceType() {
+        try (AwsProxy ec2 = AwsProxy.before(moto);
+                ContractRun run = ContractRun.inStandIn(moto.url(), ec2.url())) {
+            ec2.answer(
+                    "DescribeInstanceTypeOfferings",
+                    AwsProxy.ALWAYS,
+                    """
+                    <DescribeInstanceTypeOfferingsResponse><instanceTypeOfferingSet>
+                    <item><location>us-east-1c</location></item>
+                    </instanceTypeOfferingSet></DescribeInstanceTypeOfferingsResponse>""");
+
+            new ContractAccount(run).createAll();
+
+            assertThat(moto.scaling.describeAutoScalingGroups().autoScalingGroups())
+                    .singleElement()
+                    .satisfies(group -> assertThat(group.availabilityZones()).containsExactly("us-east-1c"));
         }
     }
 

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +30,6 @@ import software.amazon.awssdk.services.cloudformation.model.Output;
 import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackStatus;
-import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.LocationType;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 
 /** Creates and deletes the CloudFormation stack of {@code tests/run --aws-fleet}. */
@@ -46,7 +43,6 @@ final class FleetStack {
     /** The resources inherit this tag. With {@link ContractRun#TAG}, another run would remove them after an hour. */
     static final String DEADLINE_TAG = "rollcall-fleet-deadline";
 
-    private static final String INSTANCE_TYPE = "t3.micro";
     private static final Duration PATIENCE = Duration.ofMinutes(25);
     private static final Duration POLL = Duration.ofSeconds(10);
 
@@ -73,28 +69,14 @@ final class FleetStack {
         return "aws cloudformation delete-stack --region " + run.clients().region() + " --stack-name " + name;
     }
 
-    /** Returns two default subnets. Some zones do not offer the instance type, and Local Zones have longer names. */
+    /** Returns two default subnets. */
     List<Subnet> findSubnets() {
         String region = run.clients().region();
-        Ec2Client ec2 = run.setUp.ec2();
-        Set<String> zones = ec2
-                .describeInstanceTypeOfferingsPaginator(r -> r.locationType(LocationType.AVAILABILITY_ZONE)
-                        .filters(f -> f.name("instance-type").values(INSTANCE_TYPE)))
-                .instanceTypeOfferings()
-                .stream()
-                .map(offering -> offering.location())
-                .filter(zone -> zone.length() == region.length() + 1)
-                .collect(Collectors.toSet());
-        List<Subnet> subnets =
-                ec2.describeSubnets(r -> r.filters(f -> f.name("default-for-az").values("true"))).subnets().stream()
-                        .filter(subnet -> zones.contains(subnet.availabilityZone()))
-                        .sorted(Comparator.comparing(Subnet::availabilityZone))
-                        .limit(2)
-                        .toList();
+        List<Subnet> subnets = DefaultSubnets.find(run).stream().limit(2).toList();
         if (subnets.size() < 2) {
             throw new RollcallException(
                     ExitCode.CONFIG,
-                    region + " has no default VPC with subnets in two zones that offer " + INSTANCE_TYPE
+                    region + " has no default VPC with subnets in two zones that offer " + DefaultSubnets.INSTANCE_TYPE
                             + "; set AWS_REGION to another region, or run: aws ec2 create-default-vpc --region "
                             + region);
         }
@@ -154,7 +136,7 @@ final class FleetStack {
                                 parameter(
                                         "Subnets",
                                         subnets.stream().map(Subnet::subnetId).collect(Collectors.joining(","))),
-                                parameter("InstanceType", INSTANCE_TYPE),
+                                parameter("InstanceType", DefaultSubnets.INSTANCE_TYPE),
                                 parameter("Deadline", deadline.toString().replace("Z", "")),
                                 parameter("Token", token)))
                 .stackId());
