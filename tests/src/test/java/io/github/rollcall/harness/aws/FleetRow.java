@@ -12,7 +12,8 @@ enum FleetRow {
     IGNORES_DRAINING("5. ELB health checks ignore `draining` and `initial`."),
     IGNORES_UNUSED("6. ELB health checks ignore `unused`."),
     HEALTH_CONTROL("7. ELB health checks mark an `unhealthy` target within 10 minutes."),
-    HOOK("8. elb-presence completes a termination hook after the drain.");
+    /** AWS drains an attached target group before it starts the hook, so this does not show that elb-presence waits. */
+    HOOK("8. elb-presence completes the termination hook of an instance that AWS has drained.");
 
     final String text;
 
