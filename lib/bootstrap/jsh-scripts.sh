@@ -9,7 +9,7 @@ suits_shell() {
   ! grep -E '^(//(SOURCES|FILES|REPOS|JAVA_OPTIONS|RUNTIME_OPTIONS) |[[:space:]]*/[a-z])' -- "$1" |
     grep -qv '^[[:space:]]*/exit' || return 1
   shell=shell
-  pinned=$(sed -nE 's#^//DEPS +io\.github\.rollcall:rollcall[a-z-]*:([0-9][0-9A-Za-z.-]*)[[:space:]]*$#\1#p' -- "$1" | tail -n 1)
+  pinned=$(sed -nE 's#^//DEPS +io\.github\.rollcall:rollcall[a-z-]*:([0-9][0-9A-Za-z.-]*)[[:space:]]*$#\1#p' <"$1" | tail -n 1)
   case $pinned in
     "$(version)") ;;
     # These releases have no shell.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Moto;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
@@ -47,8 +48,17 @@ class ShellCommandTest {
         Path script = Files.writeString(
                 folder.resolve("task.jsh"), dependencies + "System.out.println(rc)\nrc.run(\"sh\", \"-c\", args[0])\n");
 
-        Run run = ToolRunner.tool(script.toString()).args("exit 3").run();
+        // The sed of macOS takes a -- after its script for the name of a file.
+        Programs.write(
+                folder.resolve("bin/sed"),
+                "#!/bin/sh\nfor word; do [ \"$word\" != -- ] || echo 'sed: --' >&2; done\nexec /bin/sed \"$@\"\n");
 
+        Run run = ToolRunner.tool(script.toString())
+                .env("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"))
+                .args("exit 3")
+                .run();
+
+        assertThat(run.errWithBuilding()).doesNotContain("sed: ");
         assertThat(run.exit()).as("%s", run).isEqualTo(3);
         assertThat(run.out()).isEqualTo("Rollcall " + (version.isEmpty() ? ToolRunner.version() : version) + "\n");
     }
