@@ -25,12 +25,22 @@ final class CredentialProcess {
     /** The process may need this long to start, in addition to the time for its own call to AWS. */
     private static final Duration START_UP = Duration.ofSeconds(20);
 
+    /** At a terminal, the process may wait this long for an MFA code or for a sign-in in the browser. */
+    private static final Duration FOR_THE_OPERATOR = Duration.ofMinutes(5);
+
+    /**
+     * The first command keeps the terminal from suspending the tool if the process uses it from the background. The second one
+     * keeps the process from consuming input that was piped to the tool.
+     */
+    private static final String PREAMBLE = "trap '' TTIN TTOU; [ -t 0 ] || exec </dev/null; ";
+
+    private final boolean hasOperator = ControllingTerminal.isInForeground();
     private final CredentialSource.Command source;
     private final Duration limit;
 
     CredentialProcess(CredentialSource.Command source, Duration timeout) {
         this.source = source;
-        limit = timeout.plus(START_UP);
+        limit = timeout.plus(hasOperator ? FOR_THE_OPERATOR : START_UP);
     }
 
     ExpiringCredentials run() {
@@ -56,8 +66,11 @@ final class CredentialProcess {
     }
 
     private Process start() {
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", source.commandLine())
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", PREAMBLE + source.commandLine())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
+        if (hasOperator) {
+            builder.redirectInput(ProcessBuilder.Redirect.INHERIT).redirectError(ControllingTerminal.DEVICE);
+        }
         CallerEnvironment.restore(builder.environment());
         try {
             return builder.start();
