@@ -3,6 +3,7 @@ package io.github.rollcall.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.Balancer;
@@ -64,6 +65,33 @@ class EarlierScriptsTest {
             assertThat(run.exit()).as("%s", run).isZero();
             assertThat(run.err()).doesNotContain("warning");
             assertThat(api.registered()).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRecordOfAClassicLoadBalancerResumesInTheOtherVersionWithAnotherKey(boolean isWrittenByRelease)
+            throws IOException {
+        Moto moto = Moto.shared();
+        String web = moto.classic();
+        String id = moto.instance().instanceId();
+        moto.elb.registerInstancesWithLoadBalancer(
+                request -> request.loadBalancerName(web).instances(one -> one.instanceId(id)));
+        String script = "rc.whileOut(rc.members(args[0]), Duration.ofMinutes(1), () -> rc.run(args[1]));";
+        String file = Files.writeString(folder.resolve("script.jsh"), script).toString();
+
+        for (boolean isFirst : List.of(true, false)) {
+            ToolRunner.Run run = (isFirst == isWrittenByRelease
+                            ? Release.V0_12_0.tool("Shell")
+                            : ToolRunner.withoutJbang("Shell"))
+                    .aws(moto.url())
+                    .env("XDG_STATE_HOME", folder.toString())
+                    .env("AWS_ACCESS_KEY_ID", isFirst ? "AKIAFIRST" : "AKIASECOND")
+                    .args(file, "elb/" + web, String.valueOf(!isFirst))
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(isFirst ? 1 : 0);
+            assertThat(moto.members(web)).hasSize(isFirst ? 0 : 1);
         }
     }
 

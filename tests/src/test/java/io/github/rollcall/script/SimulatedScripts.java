@@ -2,6 +2,7 @@ package io.github.rollcall.script;
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.internal.InstanceAddresses;
+import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -35,7 +36,7 @@ final class SimulatedScripts implements AutoCloseable {
     final StrictAws aws;
     final Map<String, InstanceAddresses.Listed> hosts = new HashMap<>();
     private final Path state;
-    private final AwsClients clients;
+    private AwsClients clients;
     final AtomicInteger deniedLookups = new AtomicInteger();
     private volatile boolean isEc2Denied;
 
@@ -48,6 +49,20 @@ final class SimulatedScripts implements AutoCloseable {
         simulation = new Simulation(seed);
         aws = new StrictAws(simulation);
         clients = aws.clients("script", 2);
+    }
+
+    /** Makes later runs call this account over HTTP with this access key. */
+    void useKey(String id) {
+        Map<String, String> variables = Map.of(
+                "AWS_ACCESS_KEY_ID", id,
+                "AWS_SECRET_ACCESS_KEY", "test",
+                "AWS_CONFIG_FILE", "/dev/null",
+                "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
+                "AWS_EC2_METADATA_DISABLED", "true");
+        clients = new AwsClients(
+                new AwsClients.Settings(StrictAws.REGION, aws.url(), Duration.ofMinutes(1), 0),
+                new InstanceMetadataClient(variables),
+                variables);
     }
 
     /** Returns the entry point of a new run. */
@@ -86,6 +101,7 @@ final class SimulatedScripts implements AutoCloseable {
 
     @Override
     public void close() {
+        aws.close();
         simulation.close();
     }
 }

@@ -63,7 +63,7 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
     }
 
     /** Replaces the file in one step. */
-    void save(Deregistration record) throws IOException {
+    void save(Deregistration record, AccountCheck.Evidence evidence) throws IOException {
         Properties fields = new Properties();
         fields.setProperty("balancer", record.balancer());
         fields.setProperty("place", record.place());
@@ -87,6 +87,8 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
         if (!record.roll().isEmpty()) {
             fields.setProperty("roll", record.roll());
         }
+        fields.setProperty("credentials", evidence.credentials());
+        fields.setProperty("members", String.join(" ", evidence.members()));
         Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
         // Unlike a channel, this stream also works on an interrupted thread.
         try (FileOutputStream out = new FileOutputStream(next.toFile())) {
@@ -95,6 +97,19 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
             Files.move(next, file(record.key()), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(next);
+        }
+    }
+
+    /** Returns what the record with this key says about its account. */
+    AccountCheck.Evidence evidence(String key) {
+        try (InputStream in = Files.newInputStream(file(key))) {
+            Properties fields = new Properties();
+            fields.load(in);
+            String members = fields.getProperty("members", "");
+            return new AccountCheck.Evidence(
+                    fields.getProperty("credentials", ""), members.isEmpty() ? List.of() : List.of(members.split(" ")));
+        } catch (IOException | IllegalArgumentException reportedByRead) {
+            return AccountCheck.Evidence.NONE;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.internal.InstanceAddresses;
+import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.Log;
@@ -19,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,7 @@ final class DeregistrationRecords {
 
     private final Supplier<Path> folder;
     private final Hosts hosts;
+    private final AccountCheck account;
     private final InstantSource clock;
     private final ScriptLife life;
     private final RollDetector rolls;
@@ -50,9 +51,10 @@ final class DeregistrationRecords {
     private final Map<String, Deregistration> unsaved = new ConcurrentHashMap<>();
     private final Set<String> notTakenOut = ConcurrentHashMap.newKeySet();
 
-    DeregistrationRecords(Supplier<Path> folder, Hosts hosts, InstantSource clock, ScriptLife life) {
+    DeregistrationRecords(Supplier<Path> folder, Balancers balancers, InstantSource clock, ScriptLife life) {
         this.folder = folder;
-        this.hosts = hosts;
+        this.hosts = balancers.hosts();
+        this.account = new AccountCheck(balancers);
         this.clock = clock;
         this.life = life;
         this.rolls = new RollDetector(life);
@@ -72,6 +74,11 @@ final class DeregistrationRecords {
 
     Optional<Deregistration> find(String key) {
         return Optional.ofNullable(unsaved.get(key)).or(() -> files().find(key));
+    }
+
+    /** A record of another account is neither used nor changed. */
+    boolean isOfThisAccount(Deregistration record) {
+        return ofThisRun.contains(record.key()) || account.isOurs(record, files().quiet());
     }
 
     /** Runs a block, and writes the name of the job into the records that the block saves. */
@@ -138,7 +145,7 @@ final class DeregistrationRecords {
         if (life.isObserved() && !endsTheRoll.getAndSet(true)) {
             life.onEnd(isFinished -> {
                 if (isFinished) {
-                    ofThisRoll().forEach(record -> write(record.inRoll("")));
+                    ofThisRoll().filter(this::isOfThisAccount).forEach(record -> write(record.inRoll("")));
                 }
             });
         }
@@ -168,7 +175,7 @@ final class DeregistrationRecords {
     private void write(Deregistration record) {
         ofThisRun.add(record.key());
         try {
-            files().save(record);
+            files().save(record, account.evidence(record, files().evidence(record.key())));
             unsaved.remove(record.key());
         } catch (IOException e) {
             if (unsaved.put(record.key(), record) == null) {
@@ -206,6 +213,7 @@ final class DeregistrationRecords {
 
     /** Returns the temporary records of one load balancer, given its current members. */
     List<Deregistration> in(Place place, List<MemberHealth> listed) {
+        account.note(place, listed);
         return current(
                 record -> record.isTemporary() && record.place().equals(place.key()),
                 record -> isInService(record, listed));
@@ -216,6 +224,7 @@ final class DeregistrationRecords {
      * takeOut} and was not seen to finish.
      */
     List<Deregistration> takenOutByThisScript(Place place, List<MemberHealth> listed) {
+        account.note(place, listed);
         return current(
                 record -> record.place().equals(place.key())
                         && isFromAnEarlierRun(record)
@@ -273,17 +282,18 @@ final class DeregistrationRecords {
                 .anyMatch(row -> row.key().equals(record.key()) && row.health().state() == State.IN_SERVICE));
     }
 
-    /** Returns the instances and addresses that an earlier run has left out of any load balancer. */
-    Set<String> unfinishedOwners() {
+    /** Returns the records that an earlier run has left unfinished in any load balancer. It makes no request. */
+    List<Deregistration> unfinished() {
         return files().all().stream()
                 .filter(record -> record.isTemporary() && !record.isHeld() && isAbandoned(record))
-                .map(record -> record.owner().id())
-                .collect(Collectors.toSet());
+                .toList();
     }
 
-    /** Returns the records of an instance or address without making a request. */
+    /** Returns the records of an instance or address in this account, including those that no longer apply. */
     List<Deregistration> recordedFor(Deregistration.Owner owner) {
-        return files().all().stream().filter(record -> record.belongsTo(owner)).toList();
+        return files().all().stream()
+                .filter(record -> record.belongsTo(owner) && SingleAttempt.of(() -> isOfThisAccount(record)))
+                .toList();
     }
 
     private List<Deregistration> current(Predicate<Deregistration> isWanted, Predicate<Deregistration> isInService) {
@@ -303,6 +313,9 @@ final class DeregistrationRecords {
     }
 
     private boolean applies(Deregistration record, boolean isInService) {
+        if (!isInService && !isOfThisAccount(record)) {
+            return false;
+        }
         if (MemberLocks.isTaken(folder(), record.key())) {
             return true;
         }

@@ -55,7 +55,7 @@ public final class ScriptRegistrations {
         this.balancers = new Balancers(aws, hosts);
         this.clock = clock;
         this.state = state;
-        this.records = new DeregistrationRecords(() -> state.resolve(aws.region()), hosts, clock.time(), life);
+        this.records = new DeregistrationRecords(() -> state.resolve(aws.region()), balancers, clock.time(), life);
         this.lookup = new MemberLookup(balancers, records);
         this.omitted = new OmittedMembers(records, this::isStillOut);
     }
@@ -117,15 +117,24 @@ public final class ScriptRegistrations {
             leftOut.add(current == null ? record.asRegistration() : current);
         }
         // An instance that is back here can still be out of another load balancer.
-        Set<String> unfinished = records.unfinishedOwners();
-        Set<String> interrupted = records.ofInterruptedRoll().stream()
-                .map(record -> record.owner().id())
-                .collect(Collectors.toSet());
+        Set<String> unfinished = owners(records.unfinished(), rows);
+        Set<String> interrupted = owners(records.ofInterruptedRoll(), rows);
         return new Listing(
                 List.copyOf(leftOut),
                 listed.values().stream()
                         .sorted(first(unfinished).thenComparing(first(interrupted)))
                         .toList());
+    }
+
+    /** Returns the listed owners of records. Unlike an instance ID, an address can also exist in another account. */
+    private Set<String> owners(List<Deregistration> found, List<Row> rows) {
+        Set<String> listed =
+                rows.stream().map(row -> row.health().member().id()).collect(Collectors.toSet());
+        return found.stream()
+                .filter(record -> listed.contains(record.owner().id()))
+                .filter(record -> record.owner().id().startsWith("i-") || records.isOfThisAccount(record))
+                .map(record -> record.owner().id())
+                .collect(Collectors.toSet());
     }
 
     private static Comparator<Registration> first(Set<String> ids) {
@@ -251,7 +260,7 @@ public final class ScriptRegistrations {
                 throw new RollcallException(
                         ExitCode.CONFIG,
                         instance + " is not in service, and " + records.folder() + " has no record of where it was;"
-                                + " check the region and the user, or pass Registration.of(BALANCER, ID) to putBack");
+                                + " check the account, the region and the user, or pass Registration.of(BALANCER, ID) to putBack");
             }
             LOG.info("nothing to put back, because it is in service", "member", instance);
             return;

@@ -1,0 +1,193 @@
+package io.github.rollcall.script;
+
+import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.aws.internal.InstanceAddresses;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.script.SimulatedScripts.Result;
+import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs scripts for two accounts with the same names and addresses, from one state folder. */
+class TwoAccountsTest {
+    @TempDir
+    private Path state;
+
+    private SimulatedScripts production;
+    private SimulatedScripts staging;
+
+    @BeforeEach
+    void start() {
+        production = new SimulatedScripts(state);
+        staging = new SimulatedScripts(state);
+        production.aws.withoutLimits();
+        staging.aws.withoutLimits();
+        production.useKey("ASIAPRODUCTION");
+        staging.useKey("ASIASTAGING");
+    }
+
+    @AfterEach
+    void stop() {
+        production.close();
+        staging.close();
+    }
+
+    private static Balancer web(SimulatedScripts account, String... ids) {
+        Stream.of(ids).forEach(id -> account.hosts.put(id, new InstanceAddresses.Listed(false, Map.of())));
+        return account.aws.classic("web").with(ids);
+    }
+
+    private void failInProduction(String id) {
+        Result failed = production.run(rc -> rc.whileOut(id, TIMEOUT, () -> {
+            throw new RollcallException(3, "the patch failed");
+        }));
+        assertThat(failed.exit()).as(failed.err()).isEqualTo(3);
+    }
+
+    /** Runs the manual's loop, and returns the hosts on which the block ran. */
+    private static List<String> patchAll(SimulatedScripts account, String balancer) {
+        List<String> patched = new ArrayList<>();
+        Result result = account.run(
+                rc -> rc.members(balancer).forEach(one -> rc.whileOut(one.id(), TIMEOUT, () -> patched.add(one.id()))));
+        assertThat(result.exit()).as(result.err()).isZero();
+        return patched;
+    }
+
+    private Map<Path, String> records() throws IOException {
+        Map<Path, String> records = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(state)) {
+            for (Path file :
+                    files.filter(one -> one.toString().endsWith(".properties")).toList()) {
+                records.put(file, Files.readString(file));
+            }
+        }
+        return records;
+    }
+
+    private void rewriteAsAnEarlierRelease() throws IOException {
+        for (Map.Entry<Path, String> record : records().entrySet()) {
+            Files.writeString(record.getKey(), record.getValue().replaceAll("(?m)^(credentials|members)=.*\n", ""));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void aRecordActsOnlyInItsOwnAccountEvenWithAnotherKey(boolean mayUseEc2, boolean isEarlier) throws IOException {
+        Balancer web = web(production, "i-p1", "i-p2");
+        web(staging, "i-s1", "i-s2");
+        failInProduction("i-p2");
+        if (isEarlier) {
+            rewriteAsAnEarlierRelease();
+        }
+        if (!mayUseEc2) {
+            staging.denyEc2();
+        }
+        Map<Path, String> before = records();
+
+        List<String> listed = new ArrayList<>();
+        Result listing = staging.run(rc -> rc.members("elb/web").forEach(one -> listed.add(one.id())));
+        assertThat(listed).containsExactly("i-s1", "i-s2");
+        assertThat(listing.err().contains("probably in another account")).isEqualTo(!mayUseEc2);
+        if (mayUseEc2) {
+            assertThat(patchAll(staging, "elb/web")).isEqualTo(listed);
+            assertThat(staging.run(rc -> rc.whileOut("i-p2", TIMEOUT, () -> {})).exit())
+                    .isEqualTo(78);
+        }
+        assertThat(staging.run(rc -> rc.putBack("i-p2", TIMEOUT)).exit()).isNotZero();
+        assertThat(staging.aws.classic("web").registered()).hasSize(2);
+        assertThat(records()).isEqualTo(before);
+
+        production.useKey("ASIAROTATED");
+        assertThat(patchAll(production, "elb/web")).containsExactly("i-p2", "i-p1");
+        assertThat(web.registered()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"i-p1 i-p2, false", "i-p1 i-p2, true", "i-p1, false"})
+    void aRotatedKeyResumesWithoutEc2(String members, boolean isEarlier) throws IOException {
+        Balancer web = web(production, members.split(" ", -1));
+        failInProduction("i-p1");
+        if (isEarlier) {
+            rewriteAsAnEarlierRelease();
+        }
+        production.useKey("ASIAROTATED");
+        production.denyEc2();
+
+        Result result = production.run(rc -> rc.putBack(rc.leftOut("elb/web"), TIMEOUT));
+
+        assertThat(result.err()).doesNotContain("warning");
+        assertThat(web.state("i-p1").isRegistered()).isTrue();
+    }
+
+    @Test
+    void aRotatedKeyResumesAfterAllOtherMembersWereReplaced() {
+        Balancer web = web(production, "i-p1", "i-p2");
+        failInProduction("i-p2");
+        web(production, "i-p3").deregister(new Member("i-p1", null));
+        production.simulation.sleep(TIMEOUT);
+        production.useKey("ASIAROTATED");
+
+        assertThat(patchAll(production, "elb/web")).containsExactly("i-p2", "i-p3");
+        assertThat(web.registered()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSameAddressInAnotherAccountNeitherUsesNorDeletesARecord(boolean isTemporary) throws IOException {
+        Balancer api = production.aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2");
+        staging.aws.ipTargetGroup("test").with("10.0.0.1", "10.0.0.2");
+        if (isTemporary) {
+            failInProduction("10.0.0.2");
+        } else {
+            assertThat(production
+                            .run(rc -> rc.takeOut(rc.registrations("10.0.0.2", ""), TIMEOUT))
+                            .exit())
+                    .isZero();
+        }
+        Map<Path, String> before = records();
+
+        assertThat(patchAll(staging, "tg/test")).containsExactly("10.0.0.1", "10.0.0.2");
+        Result result = staging.run(rc -> rc.takeOut(rc.registrations("10.0.0.2", ""), TIMEOUT));
+        assertThat(result.err()).doesNotContain("tg/api");
+        assertThat(records()).containsAllEntriesOf(before);
+
+        production.useKey("ASIAROTATED");
+        assertThat(production.run(rc -> rc.putBack("10.0.0.2", TIMEOUT)).exit()).isZero();
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
+    void aScriptThatFinishesInAnotherAccountDoesNotEndAnInterruptedLoop() throws IOException {
+        web(production, "i-p1", "i-p2");
+        web(staging, "i-s1", "i-s2");
+        production.run(rc -> {
+            List<Registration> first = rc.registrations("i-p1", "");
+            rc.takeOut(first, TIMEOUT);
+            rc.putBack(first, TIMEOUT);
+            rc.takeOut(rc.registrations("i-p2", ""), TIMEOUT);
+            throw new SimulatedScripts.Kill();
+        });
+        Map<Path, String> before = records();
+        assertThat(before.values()).singleElement().asString().contains("roll=");
+
+        patchAll(staging, "elb/web");
+
+        assertThat(records()).isEqualTo(before);
+    }
+}
