@@ -21,10 +21,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -272,9 +272,10 @@ public final class CronOptions extends OptionGroup {
     private static boolean takesValue(Tool tool, String word) {
         String longName = word.startsWith("--") ? word : "-" + word;
         return word.startsWith("-")
-                && CommandSpec.forAnnotatedObject(tool).options().stream()
-                        .anyMatch(option -> option.longestName().equals(longName)
-                                && option.arity().min() > 0);
+                && new CommandLine(tool)
+                        .getCommandSpec().options().stream()
+                                .anyMatch(option -> option.longestName().equals(longName)
+                                        && option.arity().min() > 0);
     }
 
     /** Also accepts ISO 8601, which is picocli's own format for a duration in a command that is not a {@link Tool}. */

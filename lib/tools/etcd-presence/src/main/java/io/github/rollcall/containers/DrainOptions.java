@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 public final class DrainOptions extends OptionGroup {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> AWS_OPTIONS =
-            List.of("--region", "--endpoint-url", "--aws-timeout", "--aws-retries");
+            List.of("--region", "--endpoint-url", "--aws-timeout", "--aws-retries", "--profile");
 
     @Option(
             names = "--linger",
