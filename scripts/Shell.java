@@ -3,11 +3,16 @@
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
 //DEPS io.github.rollcall:rollcall-all:0.13.0
 
+import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.script.ScriptShell;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @NullMarked
@@ -32,6 +37,15 @@ import picocli.CommandLine.Parameters;
         },
         footer = "  ./jbang shell unhealthy.jsh tg/api")
 class Shell extends Tool {
+    @Option(names = "--profile", paramLabel = "NAME", description = "AWS profile (default: AWS_PROFILE).")
+    private @Nullable String profile;
+
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description = "AWS region (default: AWS_REGION, then the profile).")
+    private @Nullable String region;
+
     @Parameters(paramLabel = COMMAND, hidden = true)
     private List<String> script = List.of();
 
@@ -41,7 +55,25 @@ class Shell extends Tool {
 
     @Override
     public Integer call() throws Exception {
+        select("profile", profile);
+        select("region", region);
         return ScriptShell.run(script);
+    }
+
+    /** ./jbang also compiles this file against earlier releases. Those that reject --profile would ignore the property. */
+    private static void select(String name, @Nullable String value) {
+        if (value == null) {
+            return;
+        }
+        try {
+            Rollcall.open(Map.of(), "--profile=default").close();
+        } catch (RollcallException e) {
+            throw usage(
+                    "this release of Rollcall does not support --" + name + "; set AWS_PROFILE or AWS_REGION instead");
+        }
+        // This rejects an invalid value before the script starts.
+        Rollcall.open(Map.of(), "--" + name + "=" + value).close();
+        System.setProperty("rollcall.shell." + name, value);
     }
 }
 

@@ -1,6 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 // Shows clustercron's master of each fleet. A name without a prefix, such as tg/, is a classic load balancer.
-// Usage: who-is-master.jsh FLEET...
+// Usage: who-is-master.jsh [--profile NAME] [--region REGION] FLEET...
 //JAVA 17+
 //DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
 //DEPS io.github.rollcall:rollcall-scripting:0.13.0
@@ -8,24 +8,34 @@
 import io.github.rollcall.aws.AwsOptions
 import io.github.rollcall.script.*
 import io.github.rollcall.tool.*
+import picocli.CommandLine
 
-// A missing region is an error of the whole run, and not of one row.
-try {
-    new AwsOptions().clients().region();
-} catch (RollcallException e) {
-    System.err.println("who-is-master: " + e.getMessage());
-    System.exit(e.exit());
-}
+@CommandLine.Command(name = "who-is-master")
+class WhoIsMaster extends Tool {
+    @CommandLine.Parameters(paramLabel = "FLEET")
+    List<String> fleets = List.of();
 
-var rc = Rollcall.open()
-var table = new TextTable("LOAD BALANCER", "MASTER", "WHY")
-for (String given : args) {
-    String name = given.contains("/") ? given : "elb/" + given;
-    try {
-        Master master = rc.master(name);
-        table.row(name, master.id().orElse(null), master.reason());
-    } catch (RollcallException e) {
-        table.row(name, "?", e.getMessage());
+    @CommandLine.Mixin
+    AwsOptions aws;
+
+    public Integer call() {
+        // A missing region is an error of the whole run, and not of one row.
+        aws.clients().region();
+        var rc = Rollcall.of(aws);
+        var table = new TextTable("LOAD BALANCER", "MASTER", "WHY");
+        for (String given : fleets) {
+            String name = given.contains("/") ? given : "elb/" + given;
+            try {
+                Master master = rc.master(name);
+                table.row(name, master.id().orElse(null), master.reason());
+            } catch (RollcallException e) {
+                table.row(name, "?", e.getMessage());
+            }
+        }
+        System.out.print(table);
+        return 0;
     }
 }
-System.out.print(table)
+
+int code = Tool.run(new WhoIsMaster(), System.getenv(), Shutdown.byCode(), args);
+if (code != 0) System.exit(code);

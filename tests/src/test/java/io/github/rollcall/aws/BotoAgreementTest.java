@@ -171,14 +171,4 @@ class BotoAgreementTest extends AwsScene {
         assertThat(run.exit()).isEqualTo(78);
         assertThat(run.err()).contains("AWS_ENDPOINT_URL_ELASTIC_LOAD_BALANCING is 'nonsense'");
     }
-
-    @Test
-    void theRemedyForAnSsoSourceProfileKeepsTheRole() throws IOException {
-        write(
-                ".aws/config",
-                "[profile deploy]|" + ROLE + "source_profile = me|[profile me]|sso_account_id = 1|sso_role_name = r");
-
-        assertThat(probe().env("AWS_PROFILE", "deploy").run().err())
-                .contains("cannot sign in with profile 'me'", "export-credentials --profile deploy ");
-    }
 }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.interceptor.Context;
@@ -31,6 +32,9 @@ final class AnswerCheck implements ExecutionInterceptor {
 
     private static final int LARGEST_RESPONSE = 64 * 1024 * 1024;
 
+    /** The operations for signing in respond with a JSON object, whose fields the caller checks. */
+    private static final Set<String> JSON_OPERATIONS = Set.of("GetRoleCredentials", "CreateToken", "CreateOAuth2Token");
+
     @Override
     public Optional<InputStream> modifyHttpResponseContent(
             Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
@@ -41,7 +45,8 @@ final class AnswerCheck implements ExecutionInterceptor {
         }
         InputStream body = context.responseBody().orElseGet(InputStream::nullInputStream);
         byte[] head = read(body, HEAD_BYTES);
-        String start = START.formatted(attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME));
+        String operation = String.valueOf(attributes.getAttribute(SdkExecutionAttribute.OPERATION_NAME));
+        String start = JSON_OPERATIONS.contains(operation) ? "\\s*\\{" : START.formatted(operation);
         if (!Pattern.compile(start)
                 .matcher(new String(head, StandardCharsets.UTF_8))
                 .lookingAt()) {

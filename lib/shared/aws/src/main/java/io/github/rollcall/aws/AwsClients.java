@@ -240,9 +240,12 @@ public final class AwsClients extends ClientDetails {
         StsClients sts = new StsClients() {
             @Override
             public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
-                    B builder, AwsCredentialsProvider caller, Supplier<String> origin) {
+                    B builder, Optional<String> region, AwsCredentialsProvider caller, Supplier<String> origin) {
                 return factory.createForCredentials(
-                        builder, stsRegion.get(), caller, new CallObserver(calls, origin, Optional.empty()));
+                        builder,
+                        region.orElseGet(stsRegion),
+                        caller,
+                        new CallObserver(calls, origin, Optional.empty()));
             }
         };
         return credentials.get(source -> AwsErrors.configuring(

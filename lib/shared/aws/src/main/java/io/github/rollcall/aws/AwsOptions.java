@@ -7,14 +7,20 @@ import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options for calls to AWS. Add them to a command with {@code @Mixin}, or create an instance for the defaults. */
 @NullMarked
@@ -33,6 +39,13 @@ public final class AwsOptions extends OptionGroup {
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
+
+    private final OptionSpec profile = OptionSpec.builder(AwsEnvironment.PROFILE_OPTION)
+            .type(String.class)
+            .converters(AwsOptions::profileName)
+            .paramLabel("NAME")
+            .description("AWS profile, which also overrides keys in variables (default: AWS_PROFILE).")
+            .build();
 
     private @Nullable String region;
     private @Nullable URI endpoint;
@@ -83,6 +96,19 @@ public final class AwsOptions extends OptionGroup {
         retries = times;
     }
 
+    @Override
+    protected List<OptionSpec> optionsUnlessTaken() {
+        return List.of(profile);
+    }
+
+    /** An empty name usually comes from an unset shell variable, and must not select another account. */
+    private static String profileName(String name) {
+        if (name.isBlank()) {
+            throw new TypeConversionException("expected the name of a profile");
+        }
+        return name;
+    }
+
     /**
      * Makes {@link #clients} also read {@code /etc/boto.cfg} and {@code ~/.boto}. The settings are the keys in
      * {@code [Credentials]}, and {@code elb_region_name}, {@code elb_region_endpoint}, {@code http_socket_timeout} and
@@ -107,7 +133,9 @@ public final class AwsOptions extends OptionGroup {
      * @param metadata supplies the region and the instance role if nothing else does
      */
     public AwsClients clients(InstanceMetadataClient metadata) {
-        AwsEnvironment environment = new AwsEnvironment(environment());
+        Map<String, String> variables = new HashMap<>(environment());
+        variables.put(AwsEnvironment.PROFILE_OPTION, Objects.requireNonNullElse(profile.getValue(), ""));
+        AwsEnvironment environment = new AwsEnvironment(variables);
         return AwsErrors.configuring(() -> {
             BotoFiles boto = botoFiles.apply(environment);
             AwsClients.Settings settings = new AwsClients.Settings(

@@ -58,7 +58,10 @@ public final class AwsConfiguration {
     }
 
     public Optional<Configured> region() {
-        return variable("AWS_REGION")
+        return environment
+                .shellOption("region", "AWS_REGION", "AWS_DEFAULT_REGION")
+                .map(name -> new Configured("--region", name))
+                .or(() -> variable("AWS_REGION"))
                 .or(() -> variable("AWS_DEFAULT_REGION"))
                 .or(() -> setting("region"))
                 .or(boto::region);

@@ -23,6 +23,9 @@ import org.jspecify.annotations.NullMarked;
 public final class AwsEnvironment {
     public static final String ENDPOINT = "AWS_ENDPOINT_URL";
 
+    /** The value of this option is kept among the variables. */
+    public static final String PROFILE_OPTION = "--profile";
+
     /** The system properties with which the AWS SDK for Java overrides variables of the process. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
             Map.entry("AWS_PROFILE", "aws.profile"),
@@ -86,6 +89,23 @@ public final class AwsEnvironment {
     public Optional<String> get(String name) {
         String property = PROPERTIES.get(name);
         return property != null && isAsInProcess(name) ? property(property).or(() -> variable(name)) : variable(name);
+    }
+
+    /** Returns the profile that {@code --profile} selects. */
+    Optional<String> profileOption() {
+        return variable(PROFILE_OPTION)
+                .or(() -> shellOption("profile", "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_ACCESS_KEY_ID"));
+    }
+
+    /**
+     * Returns an option of {@code shell}. It applies to every client of the process, so that a script that opens another entry
+     * point stays in the selected account.
+     *
+     * @param overriding the variables that override the option if a script passes its own value for one of them
+     */
+    Optional<String> shellOption(String name, String... overriding) {
+        return property("rollcall.shell." + name).filter(value -> Stream.of(overriding)
+                .allMatch(other -> variable(other).isEmpty() || isAsInProcess(other)));
     }
 
     /** Returns false if the caller replaced this variable of the process. System properties do not override it then. */

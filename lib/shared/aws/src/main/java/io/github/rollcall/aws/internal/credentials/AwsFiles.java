@@ -48,15 +48,21 @@ public final class AwsFiles {
         credentials = read(credentialsPath, unreadable);
     }
 
-    /** Returns the variable that selects a profile, if one is set. */
-    public Optional<String> profileVariable() {
-        return List.of("AWS_PROFILE", "AWS_DEFAULT_PROFILE").stream()
-                .filter(name -> environment.get(name).isPresent())
-                .findFirst();
+    /** Returns the name of the profile that an option or a variable selects. */
+    Optional<Configured> selection() {
+        return environment
+                .profileOption()
+                .map(name -> new Configured(AwsEnvironment.PROFILE_OPTION, name))
+                .or(() -> variable("AWS_PROFILE"))
+                .or(() -> variable("AWS_DEFAULT_PROFILE"));
+    }
+
+    private Optional<Configured> variable(String name) {
+        return environment.get(name).map(value -> new Configured(name, value));
     }
 
     public String selectedName() {
-        return profileVariable().flatMap(environment::get).orElse("default");
+        return selection().map(Configured::value).orElse("default");
     }
 
     /** Returns the selected profile, which has no settings if it does not exist. */
@@ -76,6 +82,12 @@ public final class AwsFiles {
     /** Returns the settings of a section {@code [services NAME]}. */
     public Optional<Map<String, Setting>> services(String name) {
         return merged(config, header -> isHeader(header, "services", name));
+    }
+
+    /** Returns the settings of a section {@code [sso-session NAME]}. */
+    Optional<AwsProfile> ssoSession(String name) {
+        return merged(config, header -> isHeader(header, "sso-session", name))
+                .map(settings -> new AwsProfile(name, settings, Map.of()));
     }
 
     /**

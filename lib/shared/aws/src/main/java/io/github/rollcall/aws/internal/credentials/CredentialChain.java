@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal.credentials;
 
+import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Setting;
@@ -7,13 +8,13 @@ import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,9 +29,6 @@ public final class CredentialChain {
     private static final String SECRET = "aws_secret_access_key";
     private static final String TOKEN_FILE = "web_identity_token_file";
     private static final int LONGEST_ROLE_CHAIN = 20;
-
-    private static final List<String> SIGN_IN_SETTINGS =
-            List.of("sso_session", "sso_start_url", "sso_account_id", "sso_role_name", "login_session");
 
     private final AwsEnvironment environment;
     private final AwsFiles files;
@@ -48,11 +46,16 @@ public final class CredentialChain {
      * @throws RollcallException if the first configured source is incomplete or contradictory
      */
     public CredentialSource select() {
-        return variableKeys()
+        return (usesVariables() ? variableKeys() : Optional.<CredentialSource>empty())
                 .or(this::selectedProfile)
                 .or(this::ec2CredentialFile)
                 .or(this::botoKeys)
                 .orElseGet(this::ownRole);
+    }
+
+    /** As in the AWS CLI, {@code --profile} overrides the keys and the web identity in variables, and {@code AWS_PROFILE} does not. */
+    private boolean usesVariables() {
+        return environment.profileOption().isEmpty();
     }
 
     private Optional<CredentialSource> botoKeys() {
@@ -89,23 +92,21 @@ public final class CredentialChain {
 
     private Optional<CredentialSource> selectedProfile() {
         files.requireReadable();
-        AwsProfile profile = files.profileVariable()
-                .map(variable -> existing(new Configured(variable, files.selectedName())))
-                .orElseGet(files::selected);
+        AwsProfile profile = files.selection().map(this::existing).orElseGet(files::selected);
         if (assumesRole(profile)) {
             return Optional.of(role(profile, new ArrayList<>()));
         }
         // Each variable overrides its setting in the selected profile, but not in a source profile.
         Function<String, Optional<String>> variableOrSetting =
                 name -> environment.get(AwsConfiguration.variableName(name)).or(() -> profile.value(name));
-        return webIdentity(variableOrSetting).or(() -> direct(profile));
+        return webIdentity(usesVariables() ? variableOrSetting : profile::value).or(() -> direct(profile));
     }
 
     /** Returns the source of a profile that does not assume a role. */
     private Optional<CredentialSource> direct(AwsProfile profile) {
-        return signIn(profile, "sso_account_id", "sso_role_name")
+        return identityCenter(profile)
                 .or(() -> keys(profile.credentials()))
-                .or(() -> signIn(profile, "login_session"))
+                .or(() -> consoleLogin(profile))
                 .or(() -> profile.setting("credential_process")
                         .map(command -> new CredentialSource.Command(profile.name(), commandLine(command))))
                 .or(() -> keys(profile.config()));
@@ -129,7 +130,12 @@ public final class CredentialChain {
             throw invalid(profile, "has role_arn, so it needs either source_profile or credential_source");
         }
         if (profile.has("mfa_serial")) {
-            throw invalid(profile, "has mfa_serial, but this tool cannot ask for an MFA code");
+            throw RollcallException.withRemedy(
+                    ExitCode.CONFIG,
+                    invalid(profile, "has mfa_serial, but this tool cannot ask for an MFA code")
+                            .problem(),
+                    secondProfile(),
+                    null);
         }
         CredentialSource source = profile.setting("source_profile")
                 .map(name -> sourceProfile(existing(Configured.of(name)), visited))
@@ -187,14 +193,60 @@ public final class CredentialChain {
                         environment.path(TOKEN_FILE, file)));
     }
 
-    private Optional<CredentialSource> signIn(AwsProfile profile, String... markers) {
-        if (Stream.of(markers).noneMatch(profile::has)) {
+    /** A profile with only a session or a start URL has no role. The AWS CLI uses its other credentials. */
+    private Optional<CredentialSource> identityCenter(AwsProfile profile) {
+        if (!profile.has("sso_account_id") && !profile.has("sso_role_name")) {
             return Optional.empty();
         }
-        String account = SIGN_IN_SETTINGS.stream()
-                .map(name -> profile.value(name).orElse(""))
-                .collect(Collectors.joining(" "));
-        return Optional.of(new CredentialSource.SignIn(profile.name(), account, files.selectedName()));
+        Optional<AwsProfile> session = profile.setting("sso_session")
+                .map(Configured::of)
+                .map(name -> files.ssoSession(name.value())
+                        .orElseThrow(() -> name.invalid("the name of an [sso-session NAME] section")));
+        String startUrl = ssoSetting(profile, session, "sso_start_url");
+        String key = session.map(AwsProfile::name).orElse(startUrl);
+        return Optional.of(signIn(
+                profile,
+                new CredentialSource.SignIn.IdentityCenter(
+                        ssoSetting(profile, session, "sso_region"),
+                        ssoSetting(profile, session, "sso_account_id"),
+                        ssoSetting(profile, session, "sso_role_name"),
+                        session.isPresent()),
+                environment.path(
+                        "HOME",
+                        "~/.aws/sso/cache/" + Digests.hex("SHA-1", key.getBytes(StandardCharsets.UTF_8)) + ".json")));
+    }
+
+    private String ssoSetting(AwsProfile profile, Optional<AwsProfile> session, String name) {
+        Optional<String> shared = session.flatMap(settings -> settings.value(name));
+        if (shared.isPresent() && profile.has(name) && !shared.equals(profile.value(name))) {
+            throw invalid(profile, "has another " + name + " than its sso-session");
+        }
+        return shared.or(() -> profile.value(name))
+                .orElseThrow(() -> invalid(profile, "uses IAM Identity Center, but has no " + name));
+    }
+
+    private Optional<CredentialSource> consoleLogin(AwsProfile profile) {
+        String variable = "AWS_LOGIN_CACHE_DIRECTORY";
+        return profile.value("login_session")
+                .map(session -> signIn(
+                        profile,
+                        new CredentialSource.SignIn.Console(session),
+                        ExpandedPath.of(
+                                        environment,
+                                        variable,
+                                        environment.get(variable).orElse("~/.aws/login/cache"))
+                                .path()
+                                .resolve(Digests.of(session, 64) + ".json")));
+    }
+
+    private CredentialSource signIn(AwsProfile profile, CredentialSource.SignIn.Method method, Path tokenFile) {
+        return new CredentialSource.SignIn(profile.name(), method, tokenFile, secondProfile());
+    }
+
+    /** Returns the remedy for a profile that only the AWS CLI can use. */
+    private String secondProfile() {
+        return "select a second profile that has a region and 'credential_process = aws configure export-credentials --profile "
+                + files.selectedName() + " --format process'";
     }
 
     /** Reads the key file of the first EC2 command-line tools, which the AWS CLI still supports. */

@@ -4,12 +4,11 @@ import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Tool;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 
 /**
  * Obtains credentials from a source. Each method throws {@link RollcallException} with {@link ExitCode#REFUSED} if the
@@ -20,9 +19,6 @@ public final class CredentialFetcher {
     private static final String ROLES = "iam/security-credentials/";
     private static final String ADVICE =
             "give the instance a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile";
-
-    /** The SDK does not always tell when the credentials of a sign-in expire. They last at least this long. */
-    private static final Duration SIGN_IN_LIFETIME = Duration.ofMinutes(10);
 
     private final StsClients clients;
     private final InstanceMetadataClient metadata;
@@ -52,17 +48,18 @@ public final class CredentialFetcher {
     }
 
     ExpiringCredentials signIn(CredentialSource.SignIn source) {
-        try (ProfileCredentialsProvider provider = ProfileCredentialsProvider.create(source.profile())) {
-            AwsCredentials credentials = provider.resolveCredentials();
-            return new ExpiringCredentials(
-                    credentials,
-                    credentials.expirationTime().orElseGet(() -> Instant.now().plus(SIGN_IN_LIFETIME)));
-        } catch (RuntimeException e) {
-            throw new RollcallException(
+        try {
+            SignInToken token = new SignInToken(source);
+            return source.method() instanceof CredentialSource.SignIn.IdentityCenter role
+                    ? new IdentityCenterSignIn(clients, token, role).credentials()
+                    : new ConsoleSignIn(clients, token).credentials();
+        } catch (NoClassDefFoundError e) {
+            throw RollcallException.withRemedy(
                     ExitCode.REFUSED,
                     "no AWS credentials: cannot sign in with profile " + Printable.quote(source.profile())
-                            + "; select a second profile with 'credential_process = aws configure export-credentials"
-                            + " --profile " + source.selectedProfile() + " --format process'",
+                            + ", because this program lacks the SDK's modules sso, ssooidc and signin",
+                    "add '//DEPS io.github.rollcall:rollcall-aws:" + Tool.version() + "' to the script, or "
+                            + source.alternative(),
                     e);
         }
     }

@@ -116,15 +116,28 @@ public sealed interface CredentialSource {
     }
 
     /**
-     * A profile that signs in interactively, which an optional module of the SDK resolves.
+     * A profile for which the user signs in with the AWS CLI.
      *
-     * @param account the settings that select the account and the role
-     * @param selectedProfile the profile that the user has selected, which may assume a role with this sign-in
+     * @param tokenFile the file in which the AWS CLI keeps the sign-in
+     * @param alternative tells the user how to let the AWS CLI obtain the credentials
      */
-    record SignIn(String profile, String account, String selectedProfile) implements CredentialSource {
+    record SignIn(String profile, Method method, Path tokenFile, String alternative) implements CredentialSource {
+        /** The way of signing in, with the settings that select the account and the role. */
+        sealed interface Method {}
+
+        /**
+         * {@code aws sso login}.
+         *
+         * @param isRefreshable true if the profile has an {@code sso_session}
+         */
+        record IdentityCenter(String region, String account, String role, boolean isRefreshable) implements Method {}
+
+        /** {@code aws login}. */
+        record Console(String session) implements Method {}
+
         @Override
         public String identity() {
-            return "sign-in " + profile + " " + account;
+            return "sign-in " + profile + " " + method;
         }
 
         @Override

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -13,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -42,6 +44,17 @@ public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
                         : AwsBasicCredentials.create(id, secret));
     }
 
+    /** Returns the temporary credentials from a response of AWS, and fails if a part is missing. */
+    static ExpiringCredentials issued(
+            @Nullable String id, @Nullable String secret, @Nullable String token, @Nullable Instant expiry) {
+        if (id == null || secret == null || token == null || expiry == null) {
+            throw AwsErrors.foreign("no credentials in the response");
+        }
+        return key(id.strip(), secret.strip(), Optional.of(token.strip()))
+                .map(key -> new ExpiringCredentials(key, expiry))
+                .orElseThrow(() -> AwsErrors.foreign("malformed credentials in the response"));
+    }
+
     static boolean isHeaderValue(String text) {
         return text.chars().allMatch(c -> c >= ' ' && c < 0x7F);
     }
@@ -65,7 +78,7 @@ public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
         return new ExpiringCredentials(key, expiry);
     }
 
-    private static JsonObject object(String json) {
+    static JsonObject object(String json) {
         try {
             return JsonParser.parseString(json) instanceof JsonObject document ? document : new JsonObject();
         } catch (JsonParseException e) {
@@ -74,7 +87,7 @@ public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
     }
 
     /** Like the AWS CLI, this accepts both forms of ISO 8601, the format of HTTP, and the output of {@code date -u}. */
-    private static Optional<Instant> time(String text) {
+    static Optional<Instant> time(String text) {
         String iso = text.replaceFirst("(?i) ?(UTC|GMT)$", "")
                 .replaceFirst(" ([+-]\\d)", "$1")
                 .replace(' ', 'T')
@@ -99,7 +112,7 @@ public record ExpiringCredentials(AwsCredentials credentials, Instant expiry) {
         }
     }
 
-    private static Optional<String> field(JsonObject document, String name) {
+    static Optional<String> field(JsonObject document, String name) {
         return Optional.ofNullable(document.get(name))
                 .filter(JsonElement::isJsonPrimitive)
                 .map(value -> value.getAsString().strip())

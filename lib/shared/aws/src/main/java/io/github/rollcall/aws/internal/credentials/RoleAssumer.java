@@ -64,7 +64,7 @@ final class RoleAssumer {
             AwsCredentialsProvider caller,
             String origin,
             Function<StsClient, @Nullable Credentials> operation) {
-        try (StsClient sts = clients.create(StsClient.builder(), caller, () -> origin)) {
+        try (StsClient sts = clients.create(StsClient.builder(), Optional.empty(), caller, () -> origin)) {
             return convert(AwsErrors.translate(() -> operation.apply(sts)));
         } catch (RollcallException e) {
             throw RollcallException.withRemedy(
@@ -73,19 +73,11 @@ final class RoleAssumer {
     }
 
     private static ExpiringCredentials convert(@Nullable Credentials issued) {
-        if (issued == null
-                || issued.accessKeyId() == null
-                || issued.secretAccessKey() == null
-                || issued.sessionToken() == null
-                || issued.expiration() == null) {
+        if (issued == null) {
             throw AwsErrors.foreign("no credentials in the response");
         }
-        return ExpiringCredentials.key(
-                        issued.accessKeyId().strip(),
-                        issued.secretAccessKey().strip(),
-                        Optional.of(issued.sessionToken().strip()))
-                .map(key -> new ExpiringCredentials(key, issued.expiration()))
-                .orElseThrow(() -> AwsErrors.foreign("malformed credentials in the response"));
+        return ExpiringCredentials.issued(
+                issued.accessKeyId(), issued.secretAccessKey(), issued.sessionToken(), issued.expiration());
     }
 
     private static int exit(RollcallException failure) {

@@ -25,7 +25,13 @@ public final class StandardEndpoints {
     public static String host(String service, String region) {
         String name = service.toLowerCase(Locale.ROOT).replace("v2", "");
         String domain = PartitionMetadata.of(Region.of(region)).dnsSuffix();
-        return name.equals("route53") ? name + "." + domain : name + "." + region + "." + domain;
+        return switch (name) {
+            case "route53" -> name + "." + domain;
+            case "sso" -> "portal.sso." + region + "." + domain;
+            case "ssooidc" -> "oidc." + region + "." + domain;
+            case "signin" -> region + ".signin.aws.amazon.com";
+            default -> name + "." + region + "." + domain;
+        };
     }
 
     /** Returns the dual-stack host name of a regional service. Each partition has its own domain for these names. */
