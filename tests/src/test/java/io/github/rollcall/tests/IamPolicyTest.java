@@ -2,13 +2,17 @@ package io.github.rollcall.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.IamPolicy;
 import io.github.rollcall.harness.IamProxy;
+import io.github.rollcall.harness.IamRequest;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.script.Rollcall;
+import io.github.rollcall.tool.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +26,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** Runs the tools with the policies of {@code examples/iam} enforced. Each policy is enough, and each of its actions is needed. */
 @Order(3)
@@ -128,6 +136,85 @@ class IamPolicyTest {
                 .args("--startup-patience", "0s", "--peer-timeout", "200ms", "--client-port", "2", "--peer-port", "3");
 
         assertExact(IamPolicy.of("etcd-aws-cluster"), 0, tool::run);
+    }
+
+    @Test
+    void theCommandsThatOnlyLookWorkWithExactlyTheReadOnlyActions() {
+        // A search of the shared server would read the load balancers of all other tests.
+        try (Moto own = Moto.start();
+                IamProxy proxy = IamProxy.before(own.url())) {
+            assertReadOnly(own, proxy);
+        }
+    }
+
+    private static void assertReadOnly(Moto moto, IamProxy iam) {
+        String web = moto.classic();
+        String api = moto.targetGroup(TargetTypeEnum.INSTANCE);
+        String zone = moto.zone("example.com");
+        String id = moto.instance().instanceId();
+        String group = Moto.name("web");
+        moto.loopbackGroup(group, 250, 1);
+        String bucket = Moto.name("jobs");
+        moto.client(S3Client.builder().forcePathStyle(true)).createBucket(request -> request.bucket(bucket));
+        InProcess cron =
+                InProcess.script("ClusterCron").aws(iam.url()).env("CLUSTERCRON_STORE", "s3://" + bucket + "/cron");
+        String[] job = {
+            "--aws-timeout=60s", "--instance-id", moto.group(group).get(0), "--job=backup", "asg", group, "true"
+        };
+        assertThat(cron.args(job).run().exit()).isZero();
+        IamPolicy policy = IamPolicy.of("read-only")
+                .with("ZONE_ID", zone)
+                .with("BUCKET", bucket)
+                .with("PREFIX", "cron");
+        assertThat(policy.actions()).allMatch(action -> action.matches("\\w+:(Describe|List|Get).*"));
+
+        try (EtcdServer etcd = EtcdServer.start()) {
+            etcd.put("/lbManager/elb/" + Moto.REGION + "/" + web + "/multiple/" + id, "");
+            etcd.put("/lbManager/alb/" + Moto.REGION + "/" + api + "/multiple/" + id, "");
+            etcd.put("/lbManager/route53/" + Moto.REGION + "/" + zone + "/www.example.com/multiple/10.0.0.1", "");
+            InProcess manager = InProcess.script("LbManager")
+                    .aws(iam.url())
+                    .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
+            iam.enforce(policy);
+            int before = iam.requests().size();
+
+            for (InProcess command : List.of(
+                    cron.args("jobs"),
+                    cron.args("history", "backup"),
+                    manager.args("plan"),
+                    manager.args("status"),
+                    InProcess.of(Look::new).aws(iam.url()).args(id, "elb/" + web, "tg/" + api, "asg/" + group))) {
+                Run run = command.args("--aws-timeout=60s").run();
+                // lbmanager exits with 2 if a load balancer differs from its keys.
+                assertThat(run.exit()).as("%s", run).isIn(0, 2);
+            }
+
+            // Elastic Load Balancing calls the missing action on the caller's behalf.
+            assertThat(iam.requests().stream()
+                            .skip(before)
+                            .map(IamRequest::action)
+                            .distinct())
+                    .containsExactlyInAnyOrderElementsOf(
+                            policy.without("ec2:DescribeClassicLinkInstances").actions());
+        }
+    }
+
+    /** Calls the methods of a script that only read. */
+    @Command(name = "look")
+    static final class Look extends Tool {
+        @Mixin
+        AwsOptions aws;
+
+        @Parameters
+        List<String> words;
+
+        @Override
+        public Integer call() {
+            Rollcall rc = Rollcall.of(aws);
+            System.out.println(rc.balancers() + " " + rc.registrations(words.get(0)));
+            words.stream().skip(1).map(rc::instances).forEach(System.out::println);
+            return 0;
+        }
     }
 
     /** Runs elb-presence for a new instance and new load balancers. Returns the first run that fails, or else the last run. */
