@@ -125,6 +125,23 @@ class ForgottenMembersTest {
     }
 
     @Test
+    void instancesIsSilentWhileAnotherScriptWaitsForTheMember() {
+        leaveOut("i-1");
+        AtomicInteger listings = new AtomicInteger();
+        world.aws.afterEachCall(call -> {
+            if (call.operation().equals("RegisterTargets")) {
+                world.open().warnOfOmitted("tg/api", List.of("i-2", "i-3"));
+                listings.incrementAndGet();
+            }
+        });
+
+        String log = exits(0, rc -> rc.putBack(rc.leftOut("tg/api"), TIMEOUT));
+
+        assertThat(listings).hasPositiveValue();
+        assertThat(log).doesNotContain(OMITTED);
+    }
+
+    @Test
     void instancesNamesAMemberThatDidNotBecomeHealthyAgain() {
         exits(75, rc -> rc.whileOut("i-1", () -> api.failHealthChecks("i-1")));
         world.denyEc2();

@@ -37,6 +37,9 @@ final class DeregistrationRecords {
 
     private static final String RUNNING = "running ";
 
+    /** A script claims this prefix and a key while it puts the member back. Unlike a claim on the key, it refuses no other script. */
+    static final String RETURNING = "returning ";
+
     private static final InheritableThreadLocal<@Nullable String> JOB = new InheritableThreadLocal<>();
 
     private final Supplier<Path> folder;
@@ -251,6 +254,7 @@ final class DeregistrationRecords {
         }
         return record.isTemporary()
                 ? !MemberLocks.isTaken(folder(), record.key())
+                        && !MemberLocks.isTaken(folder(), RETURNING + record.key())
                 : life.isObserved() && isFromAnEarlierRun(record);
     }
 

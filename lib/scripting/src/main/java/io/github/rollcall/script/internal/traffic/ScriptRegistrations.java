@@ -244,8 +244,14 @@ public final class ScriptRegistrations {
         if (members.isEmpty() && leftOut.isEmpty()) {
             sayNothingWasDone(members, "nothing was put back");
         }
-        new RegistrationChange(clock, records, traffic)
-                .putBack(lookup.targets(members, leftOut, Call.PUT_BACK, traffic));
+        List<ChangedMember> targets = lookup.targets(members, leftOut, Call.PUT_BACK, traffic);
+        try (MemberLocks returning = new MemberLocks(records.folder())) {
+            targets.stream()
+                    .filter(ChangedMember::isRecorded)
+                    .forEach(one -> returning.take(DeregistrationRecords.RETURNING
+                            + one.deregistration().key()));
+            new RegistrationChange(clock, records, traffic).putBack(targets);
+        }
     }
 
     /** Puts back every recorded registration of an instance or address. */
