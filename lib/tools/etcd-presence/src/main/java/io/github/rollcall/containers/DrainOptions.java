@@ -71,14 +71,23 @@ public final class DrainOptions extends OptionGroup {
      * @param ttl the TTL of the keys
      */
     Draining draining(IdentityOptions identity, Duration ttl) {
-        AWS_OPTIONS.forEach(option ->
-                check(hooks.isEnabled() || !isGiven(option), option + " requires --launch-hook or --termination-hook"));
+        for (String option : AWS_OPTIONS) {
+            boolean isUnused = !hooks.isEnabled() && isGiven(option) && isOfAws(option);
+            check(!isUnused, option + " requires --launch-hook or --termination-hook");
+        }
         Optional<AwsClients> clients =
                 hooks.isEnabled() ? Optional.of(aws.clients(identity.metadata())) : Optional.empty();
         Lifecycle lifecycle = clients.isPresent() ? hooks.lifecycle(leave, identity, clients.get()) : leave.lifecycle();
         check(timeout == null || lifecycle.hasTerminationHook(), "--drain-timeout requires --termination-hook");
         return new Draining(
                 lifecycle, clients, hooks.hasLaunchHook(), linger, timeout == null ? DEFAULT_TIMEOUT : timeout, ttl);
+    }
+
+    /** A user's tool can have its own {@code --profile}. */
+    private boolean isOfAws(String option) {
+        return command != null
+                && command.mixins().values().stream()
+                        .anyMatch(mixin -> aws.equals(mixin.userObject()) && mixin.findOption(option) != null);
     }
 
     private boolean isGiven(String option) {
