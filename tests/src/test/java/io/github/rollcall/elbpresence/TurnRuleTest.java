@@ -103,6 +103,15 @@ class TurnRuleTest {
         assertThat(judge("b", atSignal + "/b=healthy".repeat(slots), 2, linger)).isEqualTo(verdict);
     }
 
+    /** Slot 2 puts the healthy host first each time, as if the host's other target refused in the remaining slots. */
+    @ParameterizedTest
+    @CsvSource({"1, WAIT", "2, WAIT", "3, WAIT", "4, LEAVE"})
+    void anUnhealthyHostWaitsUntilEveryOrderHasOccurred(int slots, Verdict verdict) {
+        String response = "a=healthy b=unhealthy";
+
+        assertThat(judge("b", response + ("/" + response).repeat(slots), 2, 0)).isEqualTo(verdict);
+    }
+
     @Test
     void anAddressIsFoundInAnyNotation() {
         assertThat(hosts("FD00:0::5", "fd00::5=healthy").own())
