@@ -56,9 +56,21 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                         "these services are ordered after " + name
                                 + ", so they stay down during its wait for a turn if they are restarted too: "
                                 + String.join(", ", held),
-                        "for a backend, replace that order with Before=" + name
-                                + " in the file that has it (see systemctl cat), because a drop-in cannot remove an order"
-                                + "; see docs/elb-presence-reference.md#other-services-on-the-host"));
+                        remedyForHeld(name)));
+    }
+
+    /**
+     * Returns the remedies for both kinds of held service. The units do not show the kind: a backend can have {@code Requires=} on
+     * its proxy, and a container's unit can lack it. With the reverse order, a container's unit and Docker wait for each other.
+     */
+    private String remedyForHeld(String name) {
+        String ifNeeded = name.equals(service.name())
+                ? ", keep the order"
+                : ", as a container needs Docker, keep the order, and follow that service instead if it serves the requests";
+        return "if a service needs " + name + " to start or stop" + ifNeeded
+                + "; for a backend that runs without it, replace the order with Before=" + name
+                + " in the file that has it (see systemctl cat), because a drop-in cannot remove an order"
+                + "; see docs/elb-presence-reference.md#other-services-on-the-host";
     }
 
     private boolean isActiveDaemon(String name) {
