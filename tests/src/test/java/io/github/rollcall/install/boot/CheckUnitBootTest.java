@@ -170,6 +170,10 @@ class CheckUnitBootTest extends BootScene {
         expect(lazy, "followed service", "warning", "only lazy.socket starts lazy.service");
         guest.sh(CheckReport.of(lazy).row("followed service").remedy().replaceFirst("^run ", ""));
         expect(checkUnit("elb-presence", "elb-presence@lazy"), "followed service", "ok", "lazy.service");
+
+        expect(lazy, "restart policy", "warning", "lazy.service has Restart=no");
+        guest.sh("printf '[Service]\\nRestart=always\\n' >> /etc/systemd/system/lazy.service; systemctl daemon-reload");
+        softly.assertThat(checkUnit("elb-presence", "elb-presence@lazy").out()).doesNotContain("restart policy");
     }
 
     private Run checkUnit(String tool, String unit) {

@@ -21,6 +21,7 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
         for (String name : service.dependencies("BindsTo")) {
             if (name.endsWith(".service")) {
                 add(rows, "followed service", () -> Optional.of(followed(service.expand(name))));
+                add(rows, "restart policy", () -> restartPolicy(service.expand(name)));
             }
         }
         List<String> timers = units(systemd.show(service.name(), "TriggeredBy"), "TriggeredBy")
@@ -113,9 +114,7 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     /** Warns if only a request starts the followed service, because a host that is out of service gets no request. */
     private Optional<Finding> socketActivation(String name, Map<String, String> shown) {
         String state = shown.getOrDefault("UnitFileState", "");
-        Optional<String> socket = units(shown, "TriggeredBy")
-                .filter(unit -> unit.endsWith(".socket"))
-                .findFirst();
+        Optional<String> socket = socket(shown);
         if (socket.isEmpty() || state.equals("enabled")) {
             return Optional.empty();
         }
@@ -131,6 +130,27 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                         // A service without WantedBy= cannot be enabled.
                         "run systemctl " + (state.equals("disabled") ? "enable " : "add-wants multi-user.target ")
                                 + name));
+    }
+
+    /** Warns if the followed service relies on a request to start again after it has exited. */
+    private Optional<Finding> restartPolicy(String name) {
+        Map<String, String> shown = systemd.show(name, "LoadState,TriggeredBy,Restart");
+        String policy = shown.getOrDefault("Restart", "no");
+        if (!"loaded".equals(shown.get("LoadState")) || policy.equals("always")) {
+            return Optional.empty();
+        }
+        return socket(shown)
+                .map(socket -> Finding.warning(
+                        name + " has Restart=" + policy + ", so after it exits, this host can stay out of service,"
+                                + " and " + socket + " gets no request that would start it again",
+                        "set Restart=always in [Service] with systemctl edit " + name
+                                + "; see docs/before-production.md#socket-activation"));
+    }
+
+    private Optional<String> socket(Map<String, String> shown) {
+        return units(shown, "TriggeredBy")
+                .filter(unit -> unit.endsWith(".socket"))
+                .findFirst();
     }
 
     private Optional<Finding> timer(String name) {

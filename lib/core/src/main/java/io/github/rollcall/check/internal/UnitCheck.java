@@ -45,6 +45,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code timer}: {@code systemd-analyze calendar} rejects an {@code OnCalendar=}, or the timer cannot be loaded. Failed.
  *   <li>{@code followed service}: A service in {@code BindsTo=} does not exist or is masked. Failed.
  *   <li>{@code followed service}: Only a socket starts that service. Warning.
+ *   <li>{@code restart policy}: A socket starts that service, and its {@code Restart=} is not {@code always}. Warning.
  * </ul>
  */
 @NullMarked
