@@ -28,7 +28,7 @@ class UnitMistakesTest implements Systemd {
     private static final String TIMER = "clustercron@report.timer";
 
     private final Map<String, Map<String, String>> shown = new HashMap<>();
-    private String timerDropIn = "";
+    private String installedDropIn = "";
 
     private static UnitFile example(String name, String dropIn) {
         try {
@@ -45,12 +45,14 @@ class UnitMistakesTest implements Systemd {
 
     @Override
     public Map<String, String> show(String unit, String properties) {
-        return shown.getOrDefault(unit, Map.of("LoadState", "not-found"));
+        Map<String, String> requested = new HashMap<>(shown.getOrDefault(unit, Map.of("LoadState", "not-found")));
+        requested.keySet().retainAll(List.of(properties.split(",", -1)));
+        return requested;
     }
 
     @Override
     public UnitFile read(String unit) {
-        return example(unit, timerDropIn);
+        return example(unit, installedDropIn);
     }
 
     @Override
@@ -101,6 +103,54 @@ class UnitMistakesTest implements Systemd {
             assertThat(row.finding().detail()).contains("stay down").endsWith(": a\\x2db.service, app.service");
             assertThat(row.finding().remedy()).contains("Before=" + waiting, "systemctl cat");
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "elb-presence@docker.service, docker.service, 'keep the order, and follow that service instead'",
+        "server-with-presence.service, server-with-presence.service, 'keep the order;'"
+    })
+    void aServiceThatNeedsTheWaitingOneKeepsItsOrder(String unit, String waiting, String advice) {
+        shown.put(waiting, Map.of("Before", "web.service"));
+        shown.put("web.service", Map.of("ActiveState", "active", "Type", "simple"));
+
+        assertThat(new RelatedUnits(this, example(unit, "")).heldServices())
+                .singleElement()
+                .satisfies(row -> assertThat(row.finding().remedy())
+                        .startsWith("if a service needs " + waiting)
+                        .containsSubsequence(advice, "for a backend that runs without it", "Before=" + waiting));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--take-turns, 'unit, followed service, restart policy, region, taking turns, held services'",
+        "--soft-drain, 'unit, followed service, restart policy, region'",
+        "--linger 1m, 'unit, followed service, restart policy, region, stop timeout'"
+    })
+    void theReportHasTheRowsThatApplyToTheOptions(String options, String checks) {
+        String unit = "elb-presence@nginx.service";
+        installedDropIn = "[Service]|EnvironmentFile=";
+        shown.put(unit, Map.of("LoadState", "loaded"));
+        shown.put(
+                "nginx.service", Map.of("LoadState", "loaded", "Before", "app.service", "TriggeredBy", "nginx.socket"));
+        shown.put("app.service", Map.of("ActiveState", "active", "Type", "simple"));
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("elb-presence")).getCommandSpec());
+
+        Report report =
+                UnitCheck.of(unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, options)));
+
+        assertThat(report.rows()).extracting(Report.Row::check).containsExactly(checks.split(", ", -1));
+        assertThat(report.exit()).isZero();
+    }
+
+    /** Returns what a command prints for {@code elb-presence@} with these options. */
+    private static String output(List<String> command, String options) {
+        if (command.contains("timespan")) {
+            return "us: 160000000\n";
+        }
+        return command.contains("--check")
+                ? new Report(List.of(new Report.Row("region", Finding.ok("us-east-1")))).json()
+                : "elb-presence --drain-timeout 60s " + options + "\n";
     }
 
     private List<String> related(String service) {
@@ -275,7 +325,7 @@ class UnitMistakesTest implements Systemd {
                         state[2],
                         "NeedDaemonReload",
                         state[3]));
-        timerDropIn = dropIn;
+        installedDropIn = dropIn;
 
         assertThat(related(SERVICE))
                 .singleElement()
@@ -309,6 +359,8 @@ class UnitMistakesTest implements Systemd {
                         "app.socket",
                         "UnitFileState",
                         "disabled",
+                        "Restart",
+                        "always",
                         "RequiredBy",
                         unit));
         assertThat(related(unit)).singleElement().asString().contains("followed service warning", "only app.socket");
@@ -336,8 +388,47 @@ class UnitMistakesTest implements Systemd {
         shown.put("elb-presence@app.service", Map.of("WantedBy", ofUnit));
         shown.put(
                 "app.service",
-                Map.of("LoadState", "loaded", "TriggeredBy", socket, "UnitFileState", state, "WantedBy", ofService));
+                Map.of(
+                        "LoadState",
+                        "loaded",
+                        "TriggeredBy",
+                        socket,
+                        "UnitFileState",
+                        state,
+                        "WantedBy",
+                        ofService,
+                        "Restart",
+                        "always"));
 
         assertThat(related("elb-presence@app.service")).containsExactly("followed service ok: app.service exists");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            # unit,             state,  trigger,    Restart=,   warnings
+            elb-presence,       loaded, app.socket, no,         1
+            elb-presence,       loaded, app.socket, on-failure, 1
+            lbmanager-announce, loaded, app.socket, no,         1
+            elb-presence,       loaded, app.socket, always,     0
+            elb-presence,       loaded, app.path,   no,         0
+            elb-presence,       loaded, '',         no,         0
+            elb-presence,       masked, app.socket, no,         0
+            """)
+    void aServiceThatOnlyItsSocketRestartsIsAWarning(
+            String template, String state, String trigger, String policy, int warnings) {
+        shown.put(
+                "app.service",
+                Map.of("LoadState", state, "UnitFileState", "enabled", "TriggeredBy", trigger, "Restart", policy));
+
+        assertThat(new RelatedUnits(this, example(template + "@app.service", "")).rows())
+                .filteredOn(row -> !row.check().equals("followed service"))
+                .hasSize(warnings)
+                .allSatisfy(row -> {
+                    assertThat(row.check() + " " + row.finding().result()).isEqualTo("restart policy warning");
+                    assertThat(row.finding().detail()).contains("app.service has Restart=" + policy, "app.socket");
+                    assertThat(row.finding().remedy()).contains("Restart=always", "systemctl edit app.service");
+                });
     }
 }

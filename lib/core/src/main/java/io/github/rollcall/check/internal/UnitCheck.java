@@ -50,17 +50,25 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class UnitCheck {
-    private record Output(int exit, String text) {}
+    /** The exit code and the standard output of a command. */
+    record Output(int exit, String text) {}
 
-    private static final Systemd SYSTEMD = new Systemctl();
+    /** Runs {@code systemd-run} or {@code systemd-analyze}, and waits for it. */
+    interface Runner {
+        Output run(List<String> command, Redirect errors);
+    }
 
     /** Matches the result of {@code systemd-analyze timespan}, except infinity, which has 20 digits. */
     private static final Pattern MICROSECONDS = Pattern.compile("(?m)s: (\\d{1,18})$");
 
+    private final Systemd systemd;
+    private final Runner runner;
     private final UnitFile unit;
     private final Map<String, String> shown;
 
-    private UnitCheck(UnitFile unit, Map<String, String> shown) {
+    private UnitCheck(Systemd systemd, Runner runner, UnitFile unit, Map<String, String> shown) {
+        this.systemd = systemd;
+        this.runner = runner;
         this.unit = unit;
         this.shown = shown;
     }
@@ -81,8 +89,12 @@ public final class UnitCheck {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw RollcallException.withRemedy(ExitCode.REFUSED, "--check-unit needs root", "run it with sudo", null);
         }
-        String service = name.replaceFirst("\\.(service|timer)$", "") + ".service";
-        Map<String, String> shown = SYSTEMD.show(service, "Id,LoadState,User,Group,NeedDaemonReload,TimeoutStopUSec");
+        return of(name.replaceFirst("\\.(service|timer)$", "") + ".service", tool, new Systemctl(), UnitCheck::run);
+    }
+
+    /** Checks the service that has this full name. */
+    static Report of(String service, ToolDefaults tool, Systemd systemd, Runner runner) {
+        Map<String, String> shown = systemd.show(service, "Id,LoadState,User,Group,NeedDaemonReload,TimeoutStopUSec");
         if (!"loaded".equals(shown.get("LoadState"))) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
@@ -91,7 +103,7 @@ public final class UnitCheck {
                     null);
         }
         String id = shown.getOrDefault("Id", service);
-        return new UnitCheck(SYSTEMD.read(id), shown).check(tool);
+        return new UnitCheck(systemd, runner, systemd.read(id), shown).check(tool);
     }
 
     private Report check(ToolDefaults defaults) {
@@ -111,7 +123,7 @@ public final class UnitCheck {
         List<Row> rows = new ArrayList<>(List.of(new Row("unit", files)));
         unit.ignoredSettings().ifPresent(ignored -> rows.add(new Row("unit sections", ignored)));
         unit.values("EnvironmentFile").forEach(value -> settings(value).ifPresent(rows::add));
-        RelatedUnits related = new RelatedUnits(SYSTEMD, unit);
+        RelatedUnits related = new RelatedUnits(systemd, unit);
         rows.addAll(related.rows());
         if (!files.isFailed()) {
             commands.forEach(command -> rows.addAll(rowsOf(command)));
@@ -209,7 +221,7 @@ public final class UnitCheck {
                 .map(UnitFile.Setting::value)
                 .reduce(shown.getOrDefault("TimeoutStopUSec", "infinity"), (earlier, later) -> later);
         return MICROSECONDS
-                .matcher(run(List.of("systemd-analyze", "timespan", "--", value), Redirect.DISCARD)
+                .matcher(runner.run(List.of("systemd-analyze", "timespan", "--", value), Redirect.DISCARD)
                         .text())
                 .results()
                 .findFirst()
@@ -232,7 +244,7 @@ public final class UnitCheck {
         UnitCopy.properties(unit, shown).forEach(property -> line.add("--property=" + property));
         line.add("--");
         line.addAll(command);
-        return run(line, errors);
+        return runner.run(line, errors);
     }
 
     private static final class Systemctl implements Systemd {
