@@ -48,6 +48,16 @@ class RemovalRunbookTest extends RunbookScene {
     }
 
     @Test
+    void aNewInstanceKeepsItsServerWithoutTheInstaller() throws Exception {
+        String userData = "#cloud-config\nruncmd:\n  - " + steps().next("apt-get") + "\n";
+
+        Guest guest = guest(moto.instance().instanceId()).bootWith(userData);
+
+        guest.awaitActive("nginx");
+        assertThat(guest.sh("curl -fs http://127.0.0.1/")).contains("nginx");
+    }
+
+    @Test
     void thePackageSaysHowToRegisterTheHostUnlessTheStepsWereFollowed() throws Exception {
         GuideScene.assumeAwsCli();
         String id = moto.instance().instanceId();
