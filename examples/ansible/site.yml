@@ -2,7 +2,7 @@
 # elb-presence on the hosts of a group, from a published bundle:
 #   ansible-playbook -i inventory examples/ansible/site.yml -e rollcall_url=https://rollcall.example.com -e rollcall_version=VERSION
 # It reaches only running hosts. For new instances, see docs/install.md#changing-a-setting
-# This play does not restart nginx. Use restart.yml for that.
+# This play does not restart nginx. Use restart.yml for that, and deploy.yml for a new release of your service.
 # With 0.11.0 or later, add OPTIONS=--take-turns to the options. See docs/elb-presence.md#taking-turns.
 - name: The instances are in the load balancer web while nginx runs
   hosts: all

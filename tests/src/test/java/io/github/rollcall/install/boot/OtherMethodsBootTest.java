@@ -160,6 +160,31 @@ class OtherMethodsBootTest extends WebScene {
                 .as("a restart of nginx continues with the next host when this one is in service again")
                 .isEqualTo("active\n");
         assertThat(mainPid("nginx")).isNotEqualTo(server);
+
+        assertTheDeploymentTakesTheHostOutFirst(play.replace("site.yml", "deploy.yml"));
+    }
+
+    private void assertTheDeploymentTakesTheHostOutFirst(String play) {
+        guest.sh(
+                """
+                rm -r /etc/systemd/system/elb-presence@.service.d; systemctl daemon-reload
+                printf '%s\\n' '- shell: systemctl restart nginx' '- shell: test -e /run/repaired' > /run/release.yml
+                """);
+        String deploy = play + " -e deploy_tasks=/run/release.yml -e '{\"deploy_count_healthy\": \"echo 2\"}'";
+        String server = mainPid("nginx");
+
+        assertThat(guest.run(deploy.replace("echo 2", "echo 1")).out())
+                .containsPattern("Require another healthy target.*\nfatal");
+        assertThat(moto.members(balancer)).containsExactly(id);
+
+        assertThat(guest.run(deploy).exit()).isNotZero();
+        assertThat(mainPid("nginx")).isNotEqualTo(server);
+        assertThat(guest.run("systemctl is-active " + UNIT).out()).isEqualTo("inactive\n");
+        assertThat(moto.members(balancer)).isEmpty();
+
+        assertThat(guest.sh("touch /run/repaired; " + deploy + " >&2; systemctl is-active " + UNIT))
+                .isEqualTo("active\n");
+        assertThat(moto.members(balancer)).containsExactly(id);
     }
 
     @Test
