@@ -29,6 +29,7 @@ class PastedIntoZshTest {
             case $* in
               *Instances*InstanceId*) printf 'i-1\\ti-2\\ti-3\\n' ;;
               *TargetGroupArn*) echo arn:web ;;
+              *describe-target-health*) echo 2 ;;
               *LaunchTemplateData*) echo existing | base64 ;;
               *elb-presence.yaml) echo ' url=https://example.com/v2 digest=2' ;;
               *' - s3:'*) cat > /dev/null ;;

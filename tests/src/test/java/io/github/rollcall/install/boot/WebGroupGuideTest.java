@@ -17,6 +17,11 @@ class WebGroupGuideTest extends GuideScene {
     private static final String INSTALL_NGINX = "/var/lib/cloud/scripts/per-boot/nginx";
     private static final String HOOK_OPTIONS = "--launch-hook";
 
+    /** The host cannot serve for a while, and a restart of nginx must not start the unit. */
+    private static final String DEPLOYMENT =
+            "sudo systemctl stop nginx; sleep 2; sudo systemctl restart nginx; sleep 2;"
+                    + " test \"$(systemctl is-active " + WebScene.UNIT + ")\" = inactive";
+
     @Test
     void anAttachedGroupLosesNoRequestInTheInstallationOrARestart() throws Exception {
         List<Instance> instances = startServing();
@@ -48,7 +53,10 @@ class WebGroupGuideTest extends GuideScene {
         assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
         servers = nginxProcesses(instances);
 
-        assertThat(guide.run(workstation, "for host in")).doesNotContain("stopped");
+        fleet.balancer().deregistrationDelay(Duration.ofSeconds(5));
+        assertAFailedDeploymentStopsAtItsHost(instances.get(0), instances.get(1));
+        fleet.balancer().deregistrationDelay(Duration.ofMinutes(5));
+        assertThat(deploy(DEPLOYMENT)).doesNotContain("stopped");
         assertThat(nginxProcesses(instances)).doesNotContainAnyElementsOf(servers);
         assertThat(statuses).containsOnly(200);
         for (Instance instance : instances) {
@@ -65,17 +73,8 @@ class WebGroupGuideTest extends GuideScene {
                         () -> fleet.balancer().registered().size() == 1);
         guide.run(workstation, "uniq -c");
         assertKillLosesNothing(interrupted, statuses);
-        assertThat(guide.run(workstation, "for host in"))
-                .as("the unit starts although a notice keeps its instance out of service")
-                .contains("stopped: fewer than two healthy targets");
-
-        // The last serving host comes first in the loop, as it does in a second run after a failure.
-        Instance last = instances.get(0);
-        List<String> untouched = nginxProcesses(List.of(last));
-        interrupted.guest().sh("systemctl stop nginx; echo mistake >> /etc/nginx/nginx.conf");
-        fleet.balancer().deregistrationDelay(Duration.ZERO);
-        assertThat(guide.run(workstation, "for host in")).contains("stopped: check " + interrupted.id());
-        assertThat(nginxProcesses(List.of(last))).isEqualTo(untouched);
+        assertThat(deploy(DEPLOYMENT)).contains("stopped: fewer than two healthy targets");
+        assertThat(statuses).containsOnly(200);
         guide.assertFollowedBefore(HOOK_OPTIONS);
     }
 
@@ -110,6 +109,28 @@ class WebGroupGuideTest extends GuideScene {
                 .contains("tg/web: drained"));
         assertKillLosesNothing(interrupted, statuses);
         guide.assertFollowedAfter(HOOK_OPTIONS);
+    }
+
+    private void assertAFailedDeploymentStopsAtItsHost(Instance first, Instance second) throws IOException {
+        List<String> untouched = nginxProcesses(List.of(second));
+
+        assertThat(deploy("sudo systemctl restart nginx; false; touch /run/continued"))
+                .contains("stopped: check " + first.id());
+
+        first.guest().sh("test ! -e /run/continued");
+        assertThat(first.guest()
+                        .run("systemctl is-active " + WebScene.UNIT + "; systemctl is-enabled " + WebScene.UNIT)
+                        .out())
+                .isEqualTo("inactive\ndisabled\n");
+        assertThat(deploy(DEPLOYMENT)).contains("stopped: fewer than two healthy targets");
+        assertThat(nginxProcesses(List.of(second))).isEqualTo(untouched);
+        String putBack = "systemctl enable --now " + WebScene.UNIT;
+        new Runbook("guides/web-group.md", "4. Change how you restart").says("run `" + putBack + "` on it");
+        first.guest().sh(putBack);
+    }
+
+    private String deploy(String commands) {
+        return guide.with("COMMANDS", commands).run(workstation, "for host in");
     }
 
     /** Creates a group without Rollcall, whose instances are registered with AWS's default deregistration delay. */
