@@ -10,6 +10,8 @@ import io.github.rollcall.script.internal.traffic.ScriptLife;
 import io.github.rollcall.script.internal.traffic.ScriptRegistrations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +40,7 @@ final class SimulatedScripts implements AutoCloseable {
     private final Path state;
     private AwsClients clients;
     final AtomicInteger deniedLookups = new AtomicInteger();
-    private volatile boolean isEc2Denied;
+    private volatile Optional<RollcallException> ec2Failure = Optional.empty();
 
     SimulatedScripts(Path state) {
         this(state, 1);
@@ -53,12 +55,15 @@ final class SimulatedScripts implements AutoCloseable {
 
     /** Makes later runs call this account over HTTP with this access key. */
     void useKey(String id) {
-        Map<String, String> variables = Map.of(
+        connect(Map.of(
                 "AWS_ACCESS_KEY_ID", id,
                 "AWS_SECRET_ACCESS_KEY", "test",
                 "AWS_CONFIG_FILE", "/dev/null",
                 "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
-                "AWS_EC2_METADATA_DISABLED", "true");
+                "AWS_EC2_METADATA_DISABLED", "true"));
+    }
+
+    private void connect(Map<String, String> variables) {
         clients = new AwsClients(
                 new AwsClients.Settings(StrictAws.REGION, aws.url(), Duration.ofMinutes(1), 0),
                 new InstanceMetadataClient(variables),
@@ -71,16 +76,33 @@ final class SimulatedScripts implements AutoCloseable {
     }
 
     private Optional<InstanceAddresses.Listed> host(String id) {
-        if (isEc2Denied) {
+        if (ec2Failure.isPresent()) {
             deniedLookups.incrementAndGet();
-            throw new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is denied");
+            throw ec2Failure.get();
         }
         return Optional.ofNullable(hosts.get(id));
     }
 
     /** Makes every later lookup of an instance fail. */
     void denyEc2() {
-        isEc2Denied = true;
+        ec2Failure = Optional.of(new RollcallException(ExitCode.REFUSED, "ec2:DescribeInstances is denied"));
+    }
+
+    /** Makes EC2 throttle every later lookup of an instance. */
+    void throttleEc2() {
+        ec2Failure = Optional.of(new RollcallException(ExitCode.TEMPORARY, "throttled by AWS"));
+    }
+
+    /** Selects a profile whose configuration stays the same, and whose process now prints this key. */
+    void useProfile(Path folder, String id) throws IOException {
+        Path keys = Files.writeString(
+                folder.resolve("keys"),
+                "{\"Version\": 1, \"AccessKeyId\": \"" + id + "\", \"SecretAccessKey\": \"test\"}");
+        Path config = Files.writeString(folder.resolve("config"), "[default]\ncredential_process = cat " + keys + "\n");
+        connect(Map.of(
+                "AWS_CONFIG_FILE", config.toString(),
+                "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
+                "AWS_EC2_METADATA_DISABLED", "true"));
     }
 
     Result run(Consumer<ScriptRegistrations> script) {

@@ -82,7 +82,8 @@ class TwoAccountsTest {
 
     private void rewriteAsAnEarlierRelease() throws IOException {
         for (Map.Entry<Path, String> record : records().entrySet()) {
-            Files.writeString(record.getKey(), record.getValue().replaceAll("(?m)^(credentials|members)=.*\n", ""));
+            Files.writeString(
+                    record.getKey(), record.getValue().replaceAll("(?m)^(credentials|scope|members)=.*\n", ""));
         }
     }
 
@@ -145,6 +146,48 @@ class TwoAccountsTest {
 
         assertThat(patchAll(production, "elb/web")).containsExactly("i-p2", "i-p3");
         assertThat(web.registered()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSameProfileResumesWithoutEc2AfterAllOtherMembersWereReplaced(boolean isThrottled, @TempDir Path aws)
+            throws IOException {
+        production.useProfile(aws, "ASIAFIRST");
+        Balancer web = web(production, "i-p1", "i-p2");
+        failInProduction("i-p2");
+        web(production, "i-p3").deregister(new Member("i-p1", null));
+        production.simulation.sleep(TIMEOUT);
+        production.useProfile(aws, "ASIAROTATED");
+        if (isThrottled) {
+            production.throttleEc2();
+        } else {
+            production.denyEc2();
+        }
+
+        Result result = production.run(rc -> rc.putBack(rc.leftOut("elb/web"), TIMEOUT));
+
+        assertThat(result.exit()).as(result.err()).isZero();
+        assertThat(web.state("i-p2").isRegistered()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aThrottledEc2DoesNotMakeARecordOurs(boolean isEarlier) throws IOException {
+        web(production, "i-p1");
+        web(staging);
+        failInProduction("i-p1");
+        if (isEarlier) {
+            rewriteAsAnEarlierRelease();
+        }
+        staging.throttleEc2();
+        Map<Path, String> before = records();
+        List<String> listed = new ArrayList<>();
+
+        Result result = staging.run(rc -> rc.members("elb/web").forEach(one -> listed.add(one.id())));
+
+        assertThat(listed).isEmpty();
+        assertThat(result.exit()).as(result.err()).isEqualTo(75);
+        assertThat(records()).isEqualTo(before);
     }
 
     @ParameterizedTest

@@ -20,18 +20,20 @@ import org.jspecify.annotations.NullMarked;
  * addresses. STS is not called, because a host may have no route to it. Thread-safe.
  *
  * <p>A record that was written with the same access key is ours. Otherwise, the record of a target group is ours if its name leads to
- * the same ARN. A classic load balancer has no ARN, so its members decide, whose IDs are unique across accounts.
+ * the same ARN. A classic load balancer has no ARN, so its members decide, whose IDs are unique across accounts. If they are
+ * all different, EC2 decides. Without a response from EC2, a record is ours if it was written with the same configured identity.
  */
 @NullMarked
 final class AccountCheck {
     /**
-     * What a record says about its account. Both parts are empty in a record of an earlier release.
+     * What a record says about its account. All parts are empty in a record of an earlier release.
      *
      * @param credentials the {@link CredentialDigest} of the run that wrote the record
+     * @param scope the digest of that run's configured identity, which stays the same when a role or a sign-in gets a new key
      * @param members the digests of the members that its classic load balancer had
      */
-    record Evidence(String credentials, List<String> members) {
-        static final Evidence NONE = new Evidence("", List.of());
+    record Evidence(String credentials, String scope, List<String> members) {
+        static final Evidence NONE = new Evidence("", "", List.of());
     }
 
     private static final int MOST_MEMBERS = 100;
@@ -57,12 +59,17 @@ final class AccountCheck {
         Set<String> listed = isClassic(record) ? listings.getOrDefault(record.place(), Set.of()) : Set.of();
         return new Evidence(
                 credentials(),
+                scope(),
                 listed.isEmpty()
                         ? stored.members()
                         : listed.stream().sorted().limit(MOST_MEMBERS).toList());
     }
 
-    /** Returns true if the record is of this account. It makes requests only for a record that was written with another key. */
+    /**
+     * Returns true if the record is of this account. It makes requests only for a record that was written with another key.
+     *
+     * @throws RollcallException with {@link ExitCode#TEMPORARY} if only EC2 can tell, and it throttles
+     */
     boolean isOurs(Deregistration record, DeregistrationFiles files) {
         Evidence evidence = files.evidence(record.key());
         if (!evidence.credentials().isEmpty() && evidence.credentials().equals(credentials())) {
@@ -71,34 +78,42 @@ final class AccountCheck {
         if (!isClassic(record) && listings.containsKey(record.place())) {
             return true;
         }
-        Boolean isOurs = verdicts.get(record.key());
-        try {
-            if (isOurs == null) {
-                isOurs = isClassic(record)
-                        ? isOurInstance(record, evidence, files)
-                        : account(balancers.named(record.balancer()).key()).equals(account(record.place()));
-                verdicts.put(record.key(), isOurs);
-            }
-            return isOurs;
-        } catch (RollcallException e) {
-            // Unless this account lacks the load balancer, the caller reads it too, and reports the failure.
-            Log.of(record.balancer()).trace(e);
-            return e.exit() != ExitCode.CONFIG;
+        Boolean known = verdicts.get(record.key());
+        if (known != null) {
+            return known;
         }
+        try {
+            if (!isClassic(record)) {
+                return decide(
+                        record,
+                        account(balancers.named(record.balancer()).key()).equals(account(record.place())));
+            }
+            if (!listings.containsKey(record.place())) {
+                Place place = balancers.named(record.balancer());
+                note(place, place.balancer().health());
+            }
+        } catch (RollcallException e) {
+            Log.of(record.balancer()).trace(e);
+            // Unless this account lacks the load balancer, the caller reads it too, and reports the failure.
+            return e.exit() != ExitCode.CONFIG
+                    && (!isClassic(record) || isOurInstance(record, evidence).orElse(true));
+        }
+        return decide(record, isOurMember(record, evidence, files));
     }
 
-    private boolean isOurInstance(Deregistration record, Evidence evidence, DeregistrationFiles files) {
-        if (!listings.containsKey(record.place())) {
-            Place place = balancers.named(record.balancer());
-            note(place, place.balancer().health());
-        }
+    private boolean decide(Deregistration record, boolean isOurs) {
+        verdicts.put(record.key(), isOurs);
+        return isOurs;
+    }
+
+    private boolean isOurMember(Deregistration record, Evidence evidence, DeregistrationFiles files) {
         Set<String> listed = listings.getOrDefault(record.place(), Set.of());
         if (listed.contains(digest(record.member().id())) || !Collections.disjoint(listed, evidence.members())) {
             return true;
         }
-        Optional<Boolean> isInEc2 = isInEc2(record);
-        if (isInEc2.isPresent()) {
-            return isInEc2.get();
+        Optional<Boolean> isOurs = isOurInstance(record, evidence);
+        if (isOurs.isPresent()) {
+            return isOurs.get();
         }
         Set<String> takenOut =
                 files.all().stream().map(other -> digest(other.member().id())).collect(Collectors.toSet());
@@ -114,12 +129,33 @@ final class AccountCheck {
         return false;
     }
 
-    private Optional<Boolean> isInEc2(Deregistration record) {
+    /** Returns nothing if EC2 is denied or unreachable, because a script must keep working without EC2. */
+    private Optional<Boolean> isOurInstance(Deregistration record, Evidence evidence) {
         try {
             return Optional.of(balancers.hosts().find(record.member().id()).isPresent());
         } catch (RollcallException e) {
+            if (!evidence.scope().isEmpty() && evidence.scope().equals(scope())) {
+                return Optional.of(true);
+            }
+            if (e.exit() == ExitCode.TEMPORARY) {
+                throw RollcallException.withRemedy(
+                        ExitCode.TEMPORARY,
+                        "cannot tell whether " + record.member() + ", which a script took out of " + record.balancer()
+                                + ", belongs to this account: " + e.problem(),
+                        "run the script again",
+                        e);
+            }
             Log.of(record.balancer()).trace(e);
             return Optional.empty();
+        }
+    }
+
+    private String scope() {
+        try {
+            return balancers.aws().cacheScope();
+        } catch (RollcallException e) {
+            Log.of("aws").trace(e);
+            return "";
         }
     }
 

@@ -88,6 +88,7 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
             fields.setProperty("roll", record.roll());
         }
         fields.setProperty("credentials", evidence.credentials());
+        fields.setProperty("scope", evidence.scope());
         fields.setProperty("members", String.join(" ", evidence.members()));
         Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
         // Unlike a channel, this stream also works on an interrupted thread.
@@ -107,7 +108,9 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
             fields.load(in);
             String members = fields.getProperty("members", "");
             return new AccountCheck.Evidence(
-                    fields.getProperty("credentials", ""), members.isEmpty() ? List.of() : List.of(members.split(" ")));
+                    fields.getProperty("credentials", ""),
+                    fields.getProperty("scope", ""),
+                    members.isEmpty() ? List.of() : List.of(members.split(" ")));
         } catch (IOException | IllegalArgumentException reportedByRead) {
             return AccountCheck.Evidence.NONE;
         }

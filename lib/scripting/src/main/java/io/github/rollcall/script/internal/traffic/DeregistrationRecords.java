@@ -1,7 +1,6 @@
 package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.internal.InstanceAddresses;
-import io.github.rollcall.aws.internal.SingleAttempt;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.Log;
@@ -148,7 +147,7 @@ final class DeregistrationRecords {
         if (life.isObserved() && !endsTheRoll.getAndSet(true)) {
             life.onEnd(isFinished -> {
                 if (isFinished) {
-                    ofThisRoll().filter(this::isOfThisAccount).forEach(record -> write(record.inRoll("")));
+                    ofThisRoll().forEach(this::endRoll);
                 }
             });
         }
@@ -173,6 +172,17 @@ final class DeregistrationRecords {
                 });
             }
         });
+    }
+
+    /** A script that has finished does not fail because of a record whose account is unknown. That record stays unchanged. */
+    private void endRoll(Deregistration record) {
+        try {
+            if (isOfThisAccount(record)) {
+                write(record.inRoll(""));
+            }
+        } catch (RollcallException e) {
+            Log.of(record.balancer()).trace(e);
+        }
     }
 
     private void write(Deregistration record) {
@@ -296,7 +306,7 @@ final class DeregistrationRecords {
     /** Returns the records of an instance or address in this account, including those that no longer apply. */
     List<Deregistration> recordedFor(Deregistration.Owner owner) {
         return files().all().stream()
-                .filter(record -> record.belongsTo(owner) && SingleAttempt.of(() -> isOfThisAccount(record)))
+                .filter(record -> record.belongsTo(owner) && isOfThisAccount(record))
                 .toList();
     }
 
