@@ -50,6 +50,61 @@ class ProfileOptionTest extends SignInScene {
         }
     }
 
+    @Command(name = "other")
+    static class Other extends Tool {
+        @Mixin
+        AwsOptions aws;
+
+        @Option(names = "--arg")
+        String argument;
+
+        @Override
+        public Integer call() {
+            System.out.print(argument);
+            return 0;
+        }
+    }
+
+    @Command(name = "negated")
+    static final class Negated extends Other {
+        @Option(names = "--no-profile", negatable = true)
+        boolean isProfiling;
+    }
+
+    static final class NoTool {
+        @Mixin
+        AwsOptions aws;
+
+        @CommandLine.Parameters
+        List<String> words;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--arg=--profile=prod", "--arg --profile=prod"})
+    void theNameCanBeTheValueOfAnotherOption(String line) {
+        InProcess.Run run = InProcess.of(Other::new).args(line.split(" ", -1)).run();
+
+        assertThat(run.out()).as("%s", run).isEqualTo("--profile=prod");
+    }
+
+    @Test
+    void aNegatedNameIsTakenToo() {
+        InProcess.Run run = InProcess.of(Negated::new).args("--profile").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+    }
+
+    @Test
+    void aProgramWithItsOwnParserKeepsAllItsWords() {
+        NoTool program = new NoTool();
+
+        new CommandLine(program)
+                .setUnmatchedOptionsArePositionalParams(true)
+                .parseArgs("aws", "s3", "ls", "--profile", "backup");
+
+        assertThat(program.words).containsExactly("aws", "s3", "ls", "--profile", "backup");
+    }
+
     @Test
     void aToolKeepsItsOwnOption() {
         assertThat(InProcess.of(Own::new).args("--profile", "fast").run().out()).isEqualTo("fast 16");
