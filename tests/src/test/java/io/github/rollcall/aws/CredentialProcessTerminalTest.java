@@ -69,7 +69,7 @@ class CredentialProcessTerminalTest extends AwsScene {
 
     @Test
     void inputThatIsPipedToTheToolIsNotConsumed() throws IOException {
-        ToolRunner tool = tool("cat >/dev/null");
+        ToolRunner tool = tool("printf 'code?' >&2 && read code && [ $code = 123456 ]");
 
         assertThat(shown(onATerminal(tool, "echo piped | { \"$@\"; code=$?; cat; exit $code; }")))
                 .contains("piped");

@@ -28,11 +28,8 @@ final class CredentialProcess {
     /** At a terminal, the process may wait this long for an MFA code or for a sign-in in the browser. */
     private static final Duration FOR_THE_OPERATOR = Duration.ofMinutes(5);
 
-    /**
-     * The first command keeps the terminal from suspending the tool if the process uses it from the background. The second one
-     * keeps the process from consuming input that was piped to the tool.
-     */
-    private static final String PREAMBLE = "trap '' TTIN TTOU; [ -t 0 ] || exec </dev/null; ";
+    /** This command keeps the terminal from suspending the tool if the process uses it from the background. */
+    private static final String PREAMBLE = "trap '' TTIN TTOU; ";
 
     private final boolean hasOperator = ControllingTerminal.isInForeground();
     private final CredentialSource.Command source;
@@ -69,7 +66,8 @@ final class CredentialProcess {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", PREAMBLE + source.commandLine())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         if (hasOperator) {
-            builder.redirectInput(ProcessBuilder.Redirect.INHERIT).redirectError(ControllingTerminal.DEVICE);
+            // The tool's own stdin may be a pipe with a script, or with input for its command.
+            builder.redirectInput(ControllingTerminal.DEVICE).redirectError(ControllingTerminal.DEVICE);
         }
         CallerEnvironment.restore(builder.environment());
         try {
