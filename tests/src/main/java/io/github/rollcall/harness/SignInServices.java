@@ -61,6 +61,7 @@ public final class SignInServices implements AutoCloseable {
 
     private static final Gson JSON = new Gson();
 
+    private final List<Runnable> actions = new ArrayList<>();
     private final HttpServer server;
     private final KeyPair key = newKey();
     private final List<String> paths = new ArrayList<>();
@@ -93,6 +94,11 @@ public final class SignInServices implements AutoCloseable {
     /** Gives this response to all later requests for a path. */
     public synchronized void fail(String path, Response response) {
         faults.put(path, response);
+    }
+
+    /** Runs an action when the next request arrives, before that request is handled. */
+    public synchronized void beforeNextRequest(Runnable action) {
+        actions.add(action);
     }
 
     /** Sets the lifetime of the tokens that are issued from now on. */
@@ -164,6 +170,8 @@ public final class SignInServices implements AutoCloseable {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
             paths.add(path);
+            actions.forEach(Runnable::run);
+            actions.clear();
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             Response response = faults.containsKey(path) ? faults.get(path) : respond(exchange, path, body);
             if (!response.error().isEmpty()) {

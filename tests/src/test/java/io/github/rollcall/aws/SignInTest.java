@@ -6,6 +6,7 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.SignInServices;
 import io.github.rollcall.harness.SignInServices.Response;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -130,6 +131,33 @@ class SignInTest extends SignInScene {
 
         assertThat(probe.run().exit()).isEqualTo(profile.equals("console") ? 77 : 0);
         assertThat(services.paths()).containsExactly(paths.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"session", "console"})
+    void aToolThatLosesTheRaceForARefreshUsesTheWinnersToken(String profile) throws IOException {
+        signIn(profile, EXPIRED);
+        services.beforeNextRequest(() -> {
+            services.endSessions();
+            try {
+                signIn(profile, VALID);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+
+        assertThat(keyOf(as(profile))).startsWith("ASIA");
+    }
+
+    @Test
+    void aThrottledRefreshIsTemporaryAndKeepsAValidKey() throws IOException {
+        services.fail("/token", new Response(400, "SlowDownException", "{}"));
+        signIn("session", EXPIRED);
+        assertFails(as("session").args("--aws-retries", "0"), 75, "throttled");
+
+        services.fail("/v1/token", new Response(429, "TooManyRequestsException", "{}"));
+        signIn("console", Duration.ofMinutes(4));
+        assertThat(keyOf(as("console").args("--aws-retries", "0"))).isEqualTo(SignInServices.CONSOLE_KEY);
     }
 
     @Test

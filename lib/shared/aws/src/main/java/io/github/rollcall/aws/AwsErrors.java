@@ -24,7 +24,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 
 /** What the errors of calls to AWS mean, told apart as the exit codes of {@link ExitCode} do. */
 public final class AwsErrors {
-    private static final Set<String> THROTTLING = Set.of("DependencyThrottle", "PriorRequestNotComplete");
+    private static final Set<String> THROTTLING =
+            Set.of("DependencyThrottle", "PriorRequestNotComplete", "SlowDownException");
     private static final Set<String> NOT_FOUND =
             Set.of("LoadBalancerNotFound", "AccessPointNotFound", "TargetGroupNotFound", "NoSuchHostedZone");
     /** Members that AWS does not take now: not running yet, or too many. That may pass. */

@@ -2,6 +2,8 @@ package io.github.rollcall.aws.internal.credentials;
 
 import com.google.gson.JsonObject;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,7 +25,14 @@ record ConsoleSignIn(StsClients clients, SignInToken token) {
             throw token.malformed("accessToken");
         }
         if (!token.time(key, "expiresAt").isAfter(Instant.now().plus(REFRESH_BEFORE_EXPIRY))) {
-            refresh(key);
+            try {
+                refresh(key);
+            } catch (RollcallException e) {
+                if (!e.isTransient() || !token.time(key, "expiresAt").isAfter(Instant.now())) {
+                    throw e;
+                }
+                Log.of("credentials").debug("using the current key until it expires: " + e.problem());
+            }
         }
         return ExpiringCredentials.key(
                         token.text(key, "accessKeyId"),

@@ -50,9 +50,16 @@ public final class CredentialFetcher {
     ExpiringCredentials signIn(CredentialSource.SignIn source) {
         try {
             SignInToken token = new SignInToken(source);
-            return source.method() instanceof CredentialSource.SignIn.IdentityCenter role
-                    ? new IdentityCenterSignIn(clients, token, role).credentials()
-                    : new ConsoleSignIn(clients, token).credentials();
+            try {
+                return signIn(source, token);
+            } catch (RollcallException e) {
+                // A refresh token works only once, and another process may just have used it and stored the next one.
+                SignInToken current = e.exit() == ExitCode.REFUSED ? new SignInToken(source) : token;
+                if (current.fields().equals(token.fields())) {
+                    throw e;
+                }
+                return signIn(source, current);
+            }
         } catch (NoClassDefFoundError e) {
             throw RollcallException.withRemedy(
                     ExitCode.REFUSED,
@@ -62,6 +69,12 @@ public final class CredentialFetcher {
                             + source.alternative(),
                     e);
         }
+    }
+
+    private ExpiringCredentials signIn(CredentialSource.SignIn source, SignInToken token) {
+        return source.method() instanceof CredentialSource.SignIn.IdentityCenter role
+                ? new IdentityCenterSignIn(clients, token, role).credentials()
+                : new ConsoleSignIn(clients, token).credentials();
     }
 
     ExpiringCredentials instanceRole() {
