@@ -22,7 +22,7 @@ class DeploymentLoopTest {
             echo "$HEALTHY" | cut -d ' ' -f "$(wc -l < reads)" | grep -v error
             """;
 
-    private static final String SSH = "#!/bin/sh\nHOST=$1 exec sh -c \"$2\"\n";
+    private static final String SSH = "#!/bin/sh\nHOST=$1 exec bash -c \"$2\"\n";
 
     /** Prints the host and the step instead of running a command. */
     private static final String SUDO =
@@ -64,7 +64,7 @@ class DeploymentLoopTest {
                 .findFirst()
                 .orElseThrow()
                 .replace("HOSTS", "a b")
-                .replace("COMMANDS", "sudo copy; sudo systemctl restart nginx");
+                .replace("COMMANDS", "sudo copy | cat && sudo systemctl restart nginx");
 
         Run run = ToolRunner.command("sh", "-c", loop)
                 .env("PATH", folder + ":/usr/bin:/bin")

@@ -192,7 +192,7 @@ class WebGroupGuideTest extends GuideScene {
     /** Replaces ssh with a script that runs the command in a guest. The hosts' names are their instance IDs. */
     private void provideSsh(List<Instance> instances) throws IOException {
         String cases = instances.stream()
-                .map(instance -> "%s) exec '%s' sh -c \"$2\" ;;\n"
+                .map(instance -> "%s) exec '%s' bash -c \"$2\" ;;\n"
                         .formatted(
                                 instance.id(),
                                 String.join("' '", instance.guest().enter().words())))
