@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.script.Rollcall;
+import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.Tool;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,7 @@ class ProfileOptionTest extends SignInScene {
         NoTool program = new NoTool();
 
         new CommandLine(program)
+                .registerConverter(Duration.class, Durations::parse)
                 .setUnmatchedOptionsArePositionalParams(true)
                 .parseArgs("aws", "s3", "ls", "--profile", "backup");
 
