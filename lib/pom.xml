@@ -33,6 +33,14 @@
     <module>compat/all</module>
   </modules>
 
+  <dependencies>
+    <!-- Every module names it, because Maven would otherwise choose the older version that the AWS SDK requests. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
       <plugin>

@@ -26,11 +26,12 @@
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
-      <artifactId>elasticloadbalancing</artifactId>
+      <artifactId>elasticloadbalancingv2</artifactId>
     </dependency>
+    <!-- This client is older. It comes second, so that Maven does not choose its version of the SDK's core. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
-      <artifactId>elasticloadbalancingv2</artifactId>
+      <artifactId>elasticloadbalancing</artifactId>
     </dependency>
   </dependencies>
 </project>

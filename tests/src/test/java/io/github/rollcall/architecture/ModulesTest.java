@@ -124,6 +124,37 @@ class ModulesTest {
                 .doesNotContain("ec2", "docker-java-core", "netty-nio-client", "rollcall", "rollcall-install");
     }
 
+    /** Without the parent's versions, Maven chooses the nearest version of each library. An older core fails at the first call. */
+    @ParameterizedTest
+    @ValueSource(strings = {"rollcall-scripting", "rollcall-etcd-presence"})
+    void aMavenProjectWithoutTheParentGetsTheTestedSdkAndLogging(String module) throws IOException {
+        Files.writeString(
+                folder.resolve("pom.xml"),
+                """
+                <project>
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>com.example</groupId><artifactId>mine</artifactId><version>1</version>
+                  <dependencies>
+                    <dependency><groupId>io.github.rollcall</groupId><artifactId>%s</artifactId><version>%s</version></dependency>
+                  </dependencies>
+                </project>
+                """
+                        .formatted(module, VERSION));
+        List<String> tested = ToolRunner.classPath("LbManager").stream()
+                .filter(jar -> artifactOf(jar).matches("sdk-core|aws-core|slf4j-api"))
+                .map(jar -> ":" + artifactOf(jar) + ":jar:" + jar.getName(jar.getNameCount() - 2) + ":")
+                .toList();
+
+        ToolRunner.Run maven = ToolRunner.command("mvn", "-B", "-ntp", "-Dmaven.repo.local=" + Servers.repository())
+                .args("org.apache.maven.plugins:maven-dependency-plugin:3.8.1:tree")
+                .env("MAVEN_OPTS", "-XX:TieredStopAtLevel=1")
+                .start(folder, "");
+
+        assertThat(maven.exit(ToolRunner.LONG_PATIENCE)).as("%s", maven).isZero();
+        assertThat(tested).hasSize(3);
+        assertThat(maven.out()).contains(tested);
+    }
+
     /** Returns the artifacts that JBang resolves for a script with these dependencies. */
     private List<String> jars(String... dependencies) throws IOException {
         Path script = Files.writeString(
