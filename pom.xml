@@ -638,7 +638,7 @@
       With -DskipPublishing=true, nothing is uploaded, and the result is target/central-publishing/central-bundle.zip. The build
       is reproducible on the same JDK. Another maintainer can compare the files using this command, which needs no key:
 
-        mvn -Prelease -pl '!tests' package
+        mvn -Prelease -pl '!tests' -Drollcall.commit="$(lib/commit)" clean package
     -->
     <profile>
       <id>central</id>
