@@ -182,7 +182,8 @@ class HeapOptionsTest {
 
     @Test
     void release060DropsTheYoungGeneration() throws IOException {
-        Path functions = Files.writeString(folder.resolve("functions.sh"), Release.V0_6_0.file(FUNCTIONS));
+        Path functions = Files.writeString(
+                folder.resolve("functions.sh"), Release.V0_6_0.file(FUNCTIONS.replace("lib/install/", "lib/")));
 
         assertThat(fitted(functions, "-Xmx256m")).isEmpty();
     }

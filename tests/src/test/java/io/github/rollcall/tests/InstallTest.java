@@ -365,7 +365,7 @@ class InstallTest {
 
     @ParameterizedTest
     @CsvSource({
-        "size=2m, 78, cannot write to .*No space left",
+        "size=1m, 78, cannot write to .*No space left",
         "size=24m, 0, warning: cannot create the class archive",
         "noexec, 78, one does not start, so it was not installed: .*Permission denied"
     })
