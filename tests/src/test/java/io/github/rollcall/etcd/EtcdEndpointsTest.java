@@ -143,7 +143,8 @@ class EtcdEndpointsTest extends EtcdScene {
             if (made.getAndIncrement() > 0) {
                 throw new OutOfMemoryError("for a test");
             }
-            new Thread(task, "the connection's own").start();
+            // A thread that starts late would also deliver the response, so the first task runs immediately.
+            task.run();
         };
         PasswordAuthentication login = new PasswordAuthentication("root", new char[0]);
         EtcdChannels.Settings settings = new EtcdChannels.Settings(
