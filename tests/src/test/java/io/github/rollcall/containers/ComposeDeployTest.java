@@ -8,6 +8,7 @@ import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -255,9 +256,10 @@ class ComposeDeployTest {
         }
         List<String> old = all();
 
-        ToolRunner.Run run = deploy(0).run();
+        ToolRunner.Run run = deploy(0).start();
 
-        assertThat(run.exit()).as("%s", run).isZero();
+        // This run replaces four replicas, and calls Docker several times for each.
+        assertThat(run.exit(Duration.ofMinutes(5))).as("%s", run).isZero();
         assertThat(all()).hasSize(2).doesNotContainAnyElementsOf(old).isEqualTo(healthy());
         assertThat(docker.docker("volume", "ls", "--quiet")).isBlank();
     }
