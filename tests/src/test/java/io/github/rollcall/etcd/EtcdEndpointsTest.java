@@ -11,6 +11,7 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.grpc.Status;
+import io.grpc.internal.SerializingExecutor;
 import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,17 +138,16 @@ class EtcdEndpointsTest extends EtcdScene {
     /** As where the limit of processes is reached: while one logs in, all other calls wait for it. */
     @Test
     void aLoginWhoseAnswerGetsNoThreadEndsInTime() {
-        AtomicInteger made = new AtomicInteger();
-        Executor oneThread = task -> {
-            if (made.getAndIncrement() > 0) {
+        Executor noThreadForAnAnswer = task -> {
+            // gRPC delivers the events of a call through this task. Its other tasks open the connection.
+            if (task instanceof SerializingExecutor) {
                 throw new OutOfMemoryError("for a test");
             }
-            // A thread that starts late would also deliver the response, so the first task runs immediately.
-            task.run();
+            new Thread(task, "the connection's own").start();
         };
         PasswordAuthentication login = new PasswordAuthentication("root", new char[0]);
         EtcdChannels.Settings settings = new EtcdChannels.Settings(
-                new PemFiles(null, null, null), oneThread, Duration.ofSeconds(1), channel -> {});
+                new PemFiles(null, null, null), noThreadForAnAnswer, Duration.ofSeconds(1), channel -> {});
         EtcdCalls calls = closed(new EtcdCalls(List.of(etcd().url()), settings, login, false));
         RollcallException refusal = new RollcallException(ExitCode.REFUSED, "etcdserver: invalid auth token");
 
