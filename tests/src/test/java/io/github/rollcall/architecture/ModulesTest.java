@@ -30,8 +30,8 @@ class ModulesTest {
     private static final String VERSION = ToolRunner.version();
     private static final String PARENT = GROUP + "rollcall-parent:" + VERSION + "@pom";
 
-    /** {@code rollcall-all} has gained the SDK's modules for signing in. */
-    private static final List<String> SIGN_IN = List.of("sso", "ssooidc", "signin");
+    /** {@code rollcall-all} has gained the SDK's modules for signing in, and their protocol. */
+    private static final List<String> SIGN_IN = List.of("sso", "ssooidc", "signin", "aws-json-protocol");
 
     @TempDir
     private Path folder;
