@@ -2,6 +2,7 @@ package io.github.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
@@ -12,6 +13,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +69,21 @@ class SnapshotTransferTest {
             assertThatThrownBy(() -> member.snapshot(stalling(new SnapshotDigest(), member::close)))
                     .isInstanceOf(RollcallException.class);
         }
+    }
+
+    /** A daemon that stops closes its connections while other threads still use them. */
+    @Test
+    void callsOnAClosedConnectionFailAsUnavailable() {
+        EtcdMaintenance member = connect();
+        member.report();
+        member.close();
+
+        assertUnavailable(member::report);
+        assertUnavailable(() -> member.snapshot(new SnapshotDigest()));
+    }
+
+    private static void assertUnavailable(ThrowingCallable call) {
+        assertThat(catchThrowableOfType(RollcallException.class, call).exit()).isEqualTo(69);
     }
 
     @Test

@@ -16,13 +16,16 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.NullMarked;
@@ -79,7 +82,16 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
 
     private <Q, A> Future<A> send(MethodDescriptor<Q, A> method, Q request, Duration limit, CallOptions options) {
         CallOptions timed = options.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
-        return ClientCalls.futureUnaryCall(newCall(method, timed), request);
+        try {
+            return ClientCalls.futureUnaryCall(newCall(method, timed), request);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(closed());
+        }
+    }
+
+    /** Returns the failure of a call whose connection another thread has closed. gRPC reports it only as a rejected task. */
+    static StatusRuntimeException closed() {
+        return Status.UNAVAILABLE.withDescription("the connection was closed").asRuntimeException();
     }
 
     /** Waits for a response a little longer than the call's deadline, because gRPC needs a free thread to report that deadline. */

@@ -76,6 +76,8 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
             call.sendMessage(SnapshotRequest.getDefaultInstance());
             call.halfClose();
             drainTo(out);
+        } catch (RejectedExecutionException e) {
+            throw EtcdCalls.closed();
         } finally {
             free.add(ByteBuffer.allocate(0));
             cancel(call);
@@ -151,10 +153,7 @@ final class SnapshotPipe extends ClientCall.Listener<SnapshotResponse> {
         try {
             call.request(1);
         } catch (RejectedExecutionException e) {
-            throw Status.UNAVAILABLE
-                    .withDescription("the connection was closed")
-                    .withCause(e)
-                    .asRuntimeException();
+            throw EtcdCalls.closed();
         }
     }
 
