@@ -69,7 +69,7 @@ class CredentialProcessTerminalTest extends AwsScene {
 
     @Test
     void inputThatIsPipedToTheToolIsNotConsumed() throws IOException {
-        ToolRunner tool = tool("printf 'code?' >&2 && read code && [ $code = 123456 ]");
+        ToolRunner tool = tool("printf 'code?' >&2 && ! read code && read code </dev/tty && [ $code = 123456 ]");
 
         assertThat(shown(onATerminal(tool, "echo piped | { \"$@\"; code=$?; cat; exit $code; }")))
                 .contains("piped");

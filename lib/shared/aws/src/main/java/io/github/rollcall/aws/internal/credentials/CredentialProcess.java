@@ -28,8 +28,11 @@ final class CredentialProcess {
     /** At a terminal, the process may wait this long for an MFA code or for a sign-in in the browser. */
     private static final Duration FOR_THE_OPERATOR = Duration.ofMinutes(5);
 
-    /** This command keeps the terminal from suspending the tool if the process uses it from the background. */
-    private static final String PREAMBLE = "trap '' TTIN TTOU; ";
+    /**
+     * The first command keeps the terminal from suspending the tool if the process uses it from the background. The second one hides a
+     * stdin that is not a terminal, because it may contain a script, or the input for the tool's command.
+     */
+    private static final String PREAMBLE = "trap '' TTIN TTOU; [ -t 0 ] || exec </dev/null; ";
 
     private final boolean hasOperator = ControllingTerminal.isInForeground();
     private final CredentialSource.Command source;
@@ -66,8 +69,7 @@ final class CredentialProcess {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", PREAMBLE + source.commandLine())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         if (hasOperator) {
-            // The tool's own stdin may be a pipe with a script, or with input for its command.
-            builder.redirectInput(ControllingTerminal.DEVICE).redirectError(ControllingTerminal.DEVICE);
+            builder.redirectInput(ProcessBuilder.Redirect.INHERIT).redirectError(ControllingTerminal.DEVICE);
         }
         CallerEnvironment.restore(builder.environment());
         try {
