@@ -12,6 +12,11 @@ source_files() {
   (cd "$here" && find pom.xml lib -name target -prune -o -type f \( -name pom.xml -o -path '*/src/main/*' \) -print0)
 }
 
+# Prints these files as a tar archive. It names their folders, because the tar of BusyBox cannot read a list of files.
+pack_sources() {
+  (cd "$here" && find pom.xml lib -name target -prune -o \( -name pom.xml -o -path '*/src/main' \) -prune -print0 | xargs -0 tar -cf -)
+}
+
 # The sources' names and contents: also what was deleted, or comes from another checkout, counts as a change.
 sources() {
   source_files | sort -z | (cd "$here" && xargs -0 cksum)
@@ -89,7 +94,7 @@ install_library() {
     echo "jbang: installing the Rollcall library into $JBANG_REPO" >&2
     new_folder build
     # Built in a copy, so that a checkout that cannot be written to will do.
-    source_files | (cd "$here" && tar -cf - --null -T -) | tar -xf - -C "$new"
+    pack_sources | tar -xf - -C "$new"
     sources >"$new/sources"
     build_library "$("$here/lib/commit")"
     # An interrupted installation leaves modules of two builds, which must not count as current.

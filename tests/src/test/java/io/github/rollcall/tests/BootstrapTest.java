@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -198,6 +199,27 @@ class BootstrapTest {
         for (String other : List.of("alias nonsense", "--nonsense", "Nonesuch.java", "elb-presence")) {
             assertThat(installed.args(other.split(" ")).run().exit()).as(other).isEqualTo(2);
         }
+    }
+
+    @Test
+    void theLibraryIsBuiltWithTheTarOfBusyBox() throws Exception {
+        Path unpacked = Servers.unpacked("busybox-static");
+        Optional<Path> busybox = Stream.of("bin/busybox", "usr/bin/busybox")
+                .map(unpacked::resolve)
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(busybox.isPresent(), "BusyBox is missing: run tests/servers docker");
+        ToolRunner start = beforeAnInstalledJbang(smallCheckout());
+        Files.createSymbolicLink(folder.resolve("installed/tar"), busybox.get());
+        String repository = repositoryWithout(OURS);
+
+        Run run = start.args("elb-presence")
+                .withOwnJbangCache(folder)
+                .env("JBANG_REPO", repository)
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(3);
+        assertThat(library(Path.of(repository))).exists();
     }
 
     @Test
