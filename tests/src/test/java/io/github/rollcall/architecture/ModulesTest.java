@@ -108,6 +108,16 @@ class ModulesTest {
         assertThat(after).contains("rollcall", "picocli").containsExactlyInAnyOrderElementsOf(before);
     }
 
+    /** An exclusion in the parent's dependency management would also remove the HTTP clients of the user's own SDK clients. */
+    @Test
+    void aScriptThatNamesTheSignInModulesKeepsTheirHttpClients() throws IOException {
+        for (String module : List.of("sso", "ssooidc", "signin")) {
+            assertThat(jars(PARENT, GROUP + "rollcall-all:" + VERSION, "software.amazon.awssdk:" + module))
+                    .as(module)
+                    .contains("apache5-client", "netty-nio-client");
+        }
+    }
+
     @Test
     void aModuleKeepsItsLibrariesBesideTheMergedJar() throws IOException {
         assertThat(jars(PARENT, GROUP + "rollcall:" + VERSION, GROUP + "rollcall-lbmanager:" + VERSION))
