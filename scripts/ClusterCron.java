@@ -91,7 +91,7 @@ class ClusterCron extends Tool {
     private IdentityOptions identity;
 
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     @Mixin
     private EtcdOptions etcd;
@@ -248,7 +248,7 @@ class ClusterCron extends Tool {
         private StoreOptions.WithS3 store;
 
         @Mixin
-        private AwsOptions aws;
+        private AwsOptions.WithProfile aws;
 
         @Mixin
         private EtcdOptions etcd;

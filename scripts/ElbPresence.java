@@ -111,7 +111,7 @@ class ElbPresence extends Tool {
     private IdentityOptions identity;
 
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     @Mixin
     private MonitoringOptions monitoring;

@@ -139,7 +139,7 @@ class EtcdAwsCluster extends Tool {
     private IdentityOptions identity;
 
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     @Mixin
     private EtcdOptions etcd;

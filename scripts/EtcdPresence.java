@@ -68,7 +68,7 @@ class EtcdPresence extends Tool {
     private HookOptions hooks;
 
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     @Mixin
     private IdentityOptions identity;

@@ -72,7 +72,7 @@ class LbManager extends Tool {
         private ManagerOptions.Running how;
 
         @Mixin
-        private ManagerOptions.LoadBalancers balancers;
+        private ManagerOptions.LoadBalancers.WithProfile balancers;
 
         @Mixin
         private MonitoringOptions monitoring;
@@ -117,7 +117,7 @@ class LbManager extends Tool {
         private ManagerOptions.Changes changes;
 
         @Mixin
-        private ManagerOptions.LoadBalancers balancers;
+        private ManagerOptions.LoadBalancers.WithProfile balancers;
 
         @Option(names = "--dry-run", hidden = true, description = "Has no effect.")
         private boolean dryRun;
@@ -142,7 +142,7 @@ class LbManager extends Tool {
             footer = "  lbmanager status --from http://127.0.0.1:9102")
     static class Status extends Subcommand {
         @Mixin
-        private ManagerOptions.LoadBalancers balancers;
+        private ManagerOptions.LoadBalancers.WithProfile balancers;
 
         @Option(names = "--json", description = "Print JSON instead of a table.")
         private boolean json;
@@ -185,7 +185,7 @@ class LbManager extends Tool {
         private String key;
 
         @Mixin
-        private ManagerOptions.LoadBalancers balancers;
+        private ManagerOptions.LoadBalancers.WithProfile balancers;
 
         @Mixin
         private MonitoringOptions monitoring;

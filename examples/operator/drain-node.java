@@ -38,7 +38,7 @@ class DrainNode extends Tool {
     private @Nullable String vpc;
 
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     public static void main(String... args) {
         Tool.main(new DrainNode(), args);

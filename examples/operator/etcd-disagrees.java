@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
                 "Lists the load balancers whose members differ from the keys in etcd. Exits with 1 if there are any.")
 class EtcdDisagrees extends Tool {
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     @Mixin
     private EtcdOptions etcd;

@@ -83,7 +83,7 @@ class RollTargetGroup extends Tool {
     private Duration timeout = Duration.ofMinutes(10);
 
     @Mixin
-    private AwsOptions aws;
+    private AwsOptions.WithProfile aws;
 
     public static void main(String... args) {
         Tool.main(new RollTargetGroup(), args);

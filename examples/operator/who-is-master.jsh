@@ -16,7 +16,7 @@ class WhoIsMaster extends Tool {
     List<String> fleets = List.of();
 
     @CommandLine.Mixin
-    AwsOptions aws;
+    AwsOptions.WithProfile aws;
 
     public Integer call() {
         // A missing region is an error of the whole run, and not of one row.

@@ -67,7 +67,7 @@ abstract class AwsScene {
     @Command(name = "probe")
     static final class Probe extends Tool {
         @Mixin
-        AwsOptions aws;
+        AwsOptions.WithProfile aws;
 
         @Option(names = "--boto")
         boolean boto;

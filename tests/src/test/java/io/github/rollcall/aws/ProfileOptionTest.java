@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
@@ -73,6 +75,32 @@ class ProfileOptionTest extends SignInScene {
         boolean isProfiling;
     }
 
+    @Command(name = "runner")
+    static final class Runner extends Tool {
+        @Mixin
+        AwsOptions aws;
+
+        @Mixin
+        Transformed transformed;
+
+        @Option(names = "--exec", arity = "1..*")
+        List<String> words;
+
+        @Override
+        public Integer call() {
+            System.out.print(words);
+            return 0;
+        }
+    }
+
+    @Command(modelTransformer = Transformed.class)
+    static final class Transformed implements CommandLine.IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            return command.addOption(OptionSpec.builder("--extra").build());
+        }
+    }
+
     static final class NoTool {
         @Mixin
         AwsOptions aws;
@@ -87,6 +115,22 @@ class ProfileOptionTest extends SignInScene {
         InProcess.Run run = InProcess.of(Other::new).args(line.split(" ", -1)).run();
 
         assertThat(run.out()).as("%s", run).isEqualTo("--profile=prod");
+    }
+
+    @Test
+    void aToolKeepsTheWordsOfItsCommand() {
+        InProcess.Run run = InProcess.of(Runner::new)
+                .args("--exec", "aws", "s3", "ls", "--profile", "prod")
+                .run();
+
+        assertThat(run.out()).as("%s", run).isEqualTo("[aws, s3, ls, --profile, prod]");
+    }
+
+    @Test
+    void aMixinKeepsItsModelTransformer() {
+        InProcess.Run run = InProcess.of(Runner::new).args("--extra").run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
     }
 
     @Test

@@ -22,7 +22,7 @@ class DrainOptionsTest {
         DrainOptions drain;
 
         @Mixin
-        AwsOptions aws;
+        AwsOptions aws = new AwsOptions.WithProfile();
 
         @Override
         public Integer call() {
@@ -36,6 +36,10 @@ class DrainOptionsTest {
     static final class Own extends Plain {
         @Option(names = "--profile")
         String profile;
+
+        Own() {
+            aws = new AwsOptions();
+        }
     }
 
     @Test

@@ -1,13 +1,9 @@
 package io.github.rollcall.tool;
 
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Options with the variables that are their defaults: a {@link Tool}'s own, or a group that commands have by {@code @Mixin}. Not thread-safe. */
-@Command(modelTransformer = FreeOptions.class)
 public abstract class OptionGroup {
 
     private Map<String, String> environment = System.getenv();
@@ -24,14 +20,6 @@ public abstract class OptionGroup {
      */
     protected OptionalInt runInsteadOfCommand() {
         return OptionalInt.empty();
-    }
-
-    /**
-     * Returns options that a command gets only if its tool has no option of the same name. An annotated option that is added to a
-     * {@code @Mixin} would stop every such tool from starting. The default is an empty list.
-     */
-    protected List<OptionSpec> optionsUnlessTaken() {
-        return List.of();
     }
 
     /** The variables that options have for defaults. */

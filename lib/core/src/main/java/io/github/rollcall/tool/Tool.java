@@ -119,7 +119,6 @@ public abstract class Tool extends OptionGroup implements Callable<Integer> {
         Log.configure(Log.Format.text, Level.INFO);
         CommandLine line = new CommandLine(tool.commandFor(args));
         CommandSpec command = line.getCommandSpec();
-        FreeOptions.withdrawIfValue(command, args);
         Map<String, String> variables = new HashMap<>(environment);
         variables.replaceAll((name, value) -> Arguments.withoutCarriageReturn(value));
         give(command, Map.copyOf(variables), shutdown);

@@ -29,7 +29,7 @@ public final class ScriptOptions extends OptionGroup {
     private static final String LITERAL_PREFIX = "--literal-prefix";
 
     @Mixin
-    private AwsOptions aws = new AwsOptions();
+    private AwsOptions aws = new AwsOptions.WithProfile();
 
     @Mixin
     private EtcdOptions etcd = new EtcdOptions();

@@ -8,19 +8,15 @@ import io.github.rollcall.tool.Printable;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /** The options for calls to AWS. Add them to a command with {@code @Mixin}, or create an instance for the defaults. */
 @NullMarked
@@ -29,7 +25,24 @@ import picocli.CommandLine.TypeConversionException;
         footer =
                 "Variables: AWS_REGION, AWS_PROFILE, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and others, as in the AWS"
                         + " CLI.")
-public final class AwsOptions extends OptionGroup {
+public sealed class AwsOptions extends OptionGroup {
+    /** Also has {@code --profile}. It is a separate class, because a command can have its own option or arguments of that name. */
+    public static final class WithProfile extends AwsOptions {
+        /** Creates the options with their defaults. */
+        public WithProfile() {}
+
+        @Option(
+                names = AwsEnvironment.PROFILE_OPTION,
+                order = 0,
+                paramLabel = "NAME",
+                description = "AWS profile, which also overrides keys in variables (default: AWS_PROFILE).")
+        void setProfile(String name) {
+            // An empty name usually comes from an unset shell variable, and must not select another account.
+            check(!name.isBlank(), "--profile is empty: expected the name of a profile");
+            super.profile = name;
+        }
+    }
+
     private static final int MOST_RETRIES = 100;
 
     static {
@@ -40,13 +53,7 @@ public final class AwsOptions extends OptionGroup {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    private final OptionSpec profile = OptionSpec.builder(AwsEnvironment.PROFILE_OPTION)
-            .type(String.class)
-            .converters(AwsOptions::profileName)
-            .paramLabel("NAME")
-            .description("AWS profile, which also overrides keys in variables (default: AWS_PROFILE).")
-            .build();
-
+    private String profile = "";
     private @Nullable String region;
     private @Nullable URI endpoint;
     private Duration timeout = Duration.ofSeconds(5);
@@ -96,19 +103,6 @@ public final class AwsOptions extends OptionGroup {
         retries = times;
     }
 
-    @Override
-    protected List<OptionSpec> optionsUnlessTaken() {
-        return List.of(profile);
-    }
-
-    /** An empty name usually comes from an unset shell variable, and must not select another account. */
-    private static String profileName(String name) {
-        if (name.isBlank()) {
-            throw new TypeConversionException("expected the name of a profile");
-        }
-        return name;
-    }
-
     /**
      * Makes {@link #clients} also read {@code /etc/boto.cfg} and {@code ~/.boto}. The settings are the keys in
      * {@code [Credentials]}, and {@code elb_region_name}, {@code elb_region_endpoint}, {@code http_socket_timeout} and
@@ -134,7 +128,7 @@ public final class AwsOptions extends OptionGroup {
      */
     public AwsClients clients(InstanceMetadataClient metadata) {
         Map<String, String> variables = new HashMap<>(environment());
-        variables.put(AwsEnvironment.PROFILE_OPTION, Objects.requireNonNullElse(profile.getValue(), ""));
+        variables.put(AwsEnvironment.PROFILE_OPTION, profile);
         AwsEnvironment environment = new AwsEnvironment(variables);
         return AwsErrors.configuring(() -> {
             BotoFiles boto = botoFiles.apply(environment);

@@ -59,7 +59,15 @@ public final class ManagerOptions {
 
     /** How load balancers are asked for and changed. */
     @Command(optionListHeading = "Load balancers:%n")
-    public static final class LoadBalancers extends OptionGroup {
+    public static sealed class LoadBalancers extends OptionGroup {
+        /** Also has {@code --profile}. */
+        public static final class WithProfile extends LoadBalancers {
+            /** Creates the options with their defaults. */
+            public WithProfile() {
+                super.aws = new AwsOptions.WithProfile();
+            }
+        }
+
         @Mixin
         private AwsOptions aws;
 
