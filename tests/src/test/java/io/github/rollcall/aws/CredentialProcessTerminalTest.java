@@ -56,9 +56,14 @@ class CredentialProcessTerminalTest extends AwsScene {
 
     @Test
     void theOperatorSeesThePromptAndAnswersIt() throws IOException {
-        ToolRunner tool = tool("printf 'code?' >&2 && read code && [ $code = 123456 ]");
+        ToolRunner tool = tool("sh -c '{ printf code? >&2 && read code && [ $code = 123456 ]; } </dev/tty'");
 
         assertThat(shown(onATerminal(tool, "\"$@\" 2>/dev/null"))).contains("code?");
+    }
+
+    @Test
+    void aProcessThatReadsItsInputToTheEndDoesNotWait() throws IOException {
+        assertThat(shown(onATerminal(tool("cat >/dev/null"), "\"$@\""))).contains("not found");
     }
 
     @Test

@@ -28,11 +28,8 @@ final class CredentialProcess {
     /** At a terminal, the process may wait this long for an MFA code or for a sign-in in the browser. */
     private static final Duration FOR_THE_OPERATOR = Duration.ofMinutes(5);
 
-    /**
-     * The first command keeps the terminal from suspending the tool if the process uses it from the background. The second one hides a
-     * stdin that is not a terminal, because it may contain a script, or the input for the tool's command.
-     */
-    private static final String PREAMBLE = "trap '' TTIN TTOU; [ -t 0 ] || exec </dev/null; ";
+    /** This command keeps the terminal from suspending the tool if the process uses it from the background. */
+    private static final String PREAMBLE = "trap '' TTIN TTOU; ";
 
     private final boolean hasOperator = ControllingTerminal.isInForeground();
     private final CredentialSource.Command source;
@@ -69,7 +66,8 @@ final class CredentialProcess {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", PREAMBLE + source.commandLine())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         if (hasOperator) {
-            builder.redirectInput(ProcessBuilder.Redirect.INHERIT).redirectError(ControllingTerminal.DEVICE);
+            // Its stdin stays empty, because a process may read it to the end. A prompt reads from /dev/tty.
+            builder.redirectError(ControllingTerminal.DEVICE);
         }
         CallerEnvironment.restore(builder.environment());
         try {
