@@ -153,7 +153,7 @@ class CredentialsTest extends AwsScene {
                 "web_identity_token_file = ~/gone; 78; no AWS_ROLE_ARN or role_arn",
                 "aws_access_key_id = AKIAHALF; 78; aws_access_key_id is set, but aws_secret_access_key is not",
                 "aws_access_key_id =|aws_secret_access_key =; 78; aws_access_key_id is empty",
-                "sso_session = s|sso_account_id = 1|sso_role_name = r; 78; [sso-session NAME]",
+                "sso_session = s|sso_account_id = 1|sso_role_name = r; 77; [sso-session NAME]",
                 "credential_process = exit 3; 77; exited with 3",
                 "credential_process = echo " + SECRET + "; 77; printed no JSON",
                 "credential_process = yes; 77; more than 64 KiB"

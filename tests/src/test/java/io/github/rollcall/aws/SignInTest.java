@@ -203,7 +203,7 @@ class SignInTest extends SignInScene {
     void anIncompleteProfileIsNamed(String settings, String message) throws IOException {
         write(".aws/config", config + "[profile p]|" + settings);
 
-        assertFails(as("p"), 78, message);
+        assertFails(as("p"), 77, message);
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -104,9 +105,9 @@ public final class CredentialChain {
 
     /** Returns the source of a profile that does not assume a role. */
     private Optional<CredentialSource> direct(AwsProfile profile) {
-        return identityCenter(profile)
+        return refusedIfInvalid(() -> identityCenter(profile))
                 .or(() -> keys(profile.credentials()))
-                .or(() -> consoleLogin(profile))
+                .or(() -> refusedIfInvalid(() -> consoleLogin(profile)))
                 .or(() -> profile.setting("credential_process")
                         .map(command -> new CredentialSource.Command(profile.name(), commandLine(command))))
                 .or(() -> keys(profile.config()));
@@ -191,6 +192,15 @@ public final class CredentialChain {
                                         "a web identity token file is configured, but no AWS_ROLE_ARN or role_arn")),
                         settings.apply("role_session_name"),
                         environment.path(TOKEN_FILE, file)));
+    }
+
+    /** Every unusable sign-in means that there are no credentials. A command that can work without them would fail with 78. */
+    private static Optional<CredentialSource> refusedIfInvalid(Supplier<Optional<CredentialSource>> signIn) {
+        try {
+            return signIn.get();
+        } catch (RollcallException e) {
+            throw new RollcallException(ExitCode.REFUSED, "no AWS credentials: " + e.getMessage(), e);
+        }
     }
 
     /** A profile with only a session or a start URL has no role. The AWS CLI uses its other credentials. */
