@@ -243,6 +243,7 @@ public final class ScriptRegistrations {
         List<Deregistration> leftOut = members instanceof SearchResult found ? found.leftOut() : List.of();
         if (members.isEmpty() && leftOut.isEmpty()) {
             sayNothingWasDone(members, "nothing was put back");
+            return;
         }
         List<ChangedMember> targets = lookup.targets(members, leftOut, Call.PUT_BACK, traffic);
         try (MemberLocks returning = new MemberLocks(records.folder())) {
