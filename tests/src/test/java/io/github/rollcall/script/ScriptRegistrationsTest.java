@@ -2,6 +2,7 @@ package io.github.rollcall.script;
 
 import static io.github.rollcall.script.SimulatedScripts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.ec2.InstanceIdentity;
@@ -255,6 +256,13 @@ class ScriptRegistrationsTest {
                 0,
                 "warning: was registered again during the block");
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void anEmptyListNeedsNoRegion() {
+        try (Rollcall rc = Rollcall.open(Map.of("AWS_EC2_METADATA_DISABLED", "true", "AWS_CONFIG_FILE", "/dev/null"))) {
+            assertThatCode(() -> rc.putBack(List.of(), TIMEOUT)).doesNotThrowAnyException();
+        }
     }
 
     @Test
