@@ -38,6 +38,8 @@ class TwoAccountsTest {
         staging = new SimulatedScripts(state);
         production.aws.withoutLimits();
         staging.aws.withoutLimits();
+        production.aws.foreign("i-s1", "i-s2");
+        staging.aws.foreign("i-p1", "i-p2");
         production.useKey("ASIAPRODUCTION");
         staging.useKey("ASIASTAGING");
     }
@@ -146,6 +148,30 @@ class TwoAccountsTest {
 
         assertThat(patchAll(production, "elb/web")).containsExactly("i-p2", "i-p3");
         assertThat(web.registered()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void aRotatedKeyResumesWithoutEc2AfterAllOtherMembersWereReplaced(boolean isThrottled, boolean isEarlier)
+            throws IOException {
+        Balancer web = web(production, "i-p1", "i-p2");
+        failInProduction("i-p2");
+        if (isEarlier) {
+            rewriteAsAnEarlierRelease();
+        }
+        web(production, "i-p3").deregister(new Member("i-p1", null));
+        production.simulation.sleep(TIMEOUT);
+        production.useKey("ASIAROTATED");
+        if (isThrottled) {
+            production.throttleEc2();
+        } else {
+            production.denyEc2();
+        }
+
+        Result result = production.run(rc -> rc.putBack("i-p2", TIMEOUT));
+
+        assertThat(result.exit()).as(result.err()).isZero();
+        assertThat(web.state("i-p2").isRegistered()).isTrue();
     }
 
     @ParameterizedTest

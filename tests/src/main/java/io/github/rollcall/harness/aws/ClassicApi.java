@@ -55,6 +55,9 @@ final class ClassicApi extends Api implements ElasticLoadBalancingClient {
         List<Member> members = request.instances().isEmpty()
                 ? List.copyOf(balancer.listAt(time).keySet())
                 : members(request.instances());
+        if (members.stream().anyMatch(member -> aws.isForeign(member.id()))) {
+            throw error("InvalidInstance", "Could not find EC2 instance");
+        }
         return DescribeInstanceHealthResponse.builder()
                 .instanceStates(members.stream()
                         .map(member -> health(balancer.stateAt(member, time))

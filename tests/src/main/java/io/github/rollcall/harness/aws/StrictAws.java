@@ -70,6 +70,7 @@ public final class StrictAws implements AutoCloseable {
     private final List<Call> calls = new ArrayList<>();
     private final List<Consumer<Call>> listeners = new ArrayList<>();
     private final Set<String> gone = new HashSet<>();
+    private final Set<String> foreign = new HashSet<>();
     private Duration shortestLag = Duration.ZERO;
     private Duration longestLag = Duration.ZERO;
     private boolean hasLimits = true;
@@ -308,6 +309,15 @@ public final class StrictAws implements AutoCloseable {
     long readTime() {
         long spread = longestLag.minus(shortestLag).toNanos();
         return now() - shortestLag.toNanos() - (spread == 0 ? 0 : random.nextLong(spread));
+    }
+
+    /** Declares that these instances belong to another account. */
+    public synchronized void foreign(String... ids) {
+        foreign.addAll(List.of(ids));
+    }
+
+    boolean isForeign(String id) {
+        return foreign.contains(id);
     }
 
     boolean isGone(String id) {

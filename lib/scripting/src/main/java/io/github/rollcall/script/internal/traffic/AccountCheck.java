@@ -21,7 +21,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A record that was written with the same access key is ours. Otherwise, the record of a target group is ours if its name leads to
  * the same ARN. A classic load balancer has no ARN, so its members decide, whose IDs are unique across accounts. If they are
- * all different, EC2 decides. Without a response from EC2, a record is ours if it was written with the same configured identity.
+ * all different, EC2 decides. Without a response from EC2, a record is ours if it was written with the same configured identity, or if the
+ * load balancer knows the instance.
  */
 @NullMarked
 final class AccountCheck {
@@ -134,7 +135,7 @@ final class AccountCheck {
         try {
             return Optional.of(balancers.hosts().find(record.member().id()).isPresent());
         } catch (RollcallException e) {
-            if (!evidence.scope().isEmpty() && evidence.scope().equals(scope())) {
+            if ((!evidence.scope().isEmpty() && evidence.scope().equals(scope())) || isKnownToTheBalancer(record)) {
                 return Optional.of(true);
             }
             if (e.exit() == ExitCode.TEMPORARY) {
@@ -148,6 +149,17 @@ final class AccountCheck {
             Log.of(record.balancer()).trace(e);
             return Optional.empty();
         }
+    }
+
+    /** A classic load balancer reports a deregistered instance as {@code OutOfService}, and rejects an ID that it cannot find. */
+    private boolean isKnownToTheBalancer(Deregistration record) {
+        return listings.containsKey(record.place())
+                && balancers
+                        .named(record.balancer())
+                        .balancer()
+                        .health(record.member())
+                        .word()
+                        .equals("OutOfService");
     }
 
     private String scope() {
