@@ -174,6 +174,21 @@ class TwoAccountsTest {
         assertThat(web.state("i-p2").isRegistered()).isTrue();
     }
 
+    @Test
+    void anEarlierRecordResumesWithoutEc2AndWithoutAnotherRequest() throws IOException {
+        web(production, "i-p1", "i-p2");
+        failInProduction("i-p2");
+        rewriteAsAnEarlierRelease();
+        production.denyEc2();
+        int before = production.aws.calls("DescribeInstanceHealth").size();
+        List<String> listed = new ArrayList<>();
+
+        production.run(rc -> rc.members("elb/web").forEach(one -> listed.add(one.id())));
+
+        assertThat(listed).containsExactly("i-p2", "i-p1");
+        assertThat(production.aws.calls("DescribeInstanceHealth")).hasSize(before + 1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theSameProfileResumesWithoutEc2AfterAllOtherMembersWereReplaced(boolean isThrottled, @TempDir Path aws)

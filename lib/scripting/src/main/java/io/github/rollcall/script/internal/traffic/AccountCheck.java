@@ -118,7 +118,9 @@ final class AccountCheck {
         }
         Set<String> takenOut =
                 files.all().stream().map(other -> digest(other.member().id())).collect(Collectors.toSet());
-        if (evidence.members().isEmpty() || (listed.isEmpty() && takenOut.containsAll(evidence.members()))) {
+        if (evidence.members().isEmpty()
+                || (listed.isEmpty() && takenOut.containsAll(evidence.members()))
+                || isKnownToTheBalancer(record)) {
             return true;
         }
         Log.of(record.balancer())
@@ -135,10 +137,13 @@ final class AccountCheck {
         try {
             return Optional.of(balancers.hosts().find(record.member().id()).isPresent());
         } catch (RollcallException e) {
-            if ((!evidence.scope().isEmpty() && evidence.scope().equals(scope())) || isKnownToTheBalancer(record)) {
+            if (!evidence.scope().isEmpty() && evidence.scope().equals(scope())) {
                 return Optional.of(true);
             }
             if (e.exit() == ExitCode.TEMPORARY) {
+                if (isKnownToTheBalancer(record)) {
+                    return Optional.of(true);
+                }
                 throw RollcallException.withRemedy(
                         ExitCode.TEMPORARY,
                         "cannot tell whether " + record.member() + ", which a script took out of " + record.balancer()
