@@ -188,7 +188,7 @@
           <failIfNoSpecifiedTests>true</failIfNoSpecifiedTests>
           <trimStackTrace>true</trimStackTrace>
           <systemPropertyVariables>
-            <rollcall.jbang.most>175</rollcall.jbang.most>
+            <rollcall.jbang.most>177</rollcall.jbang.most>
           </systemPropertyVariables>
           <!--
             This JVM mostly waits for processes, so the second compiler does not pay for itself. Explicit collections are off
