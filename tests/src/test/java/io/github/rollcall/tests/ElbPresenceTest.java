@@ -385,6 +385,7 @@ class ElbPresenceTest extends ElbPresenceScene {
                     .env("WATCHDOG_USEC", "400000")
                     .start());
             run.says("ready");
+            await().until(() -> systemd.said().contains("READY=1"));
             await().until(() ->
                     systemd.said().stream().filter("WATCHDOG=1"::equals).count() >= 3);
             assertThat(systemd.said())
