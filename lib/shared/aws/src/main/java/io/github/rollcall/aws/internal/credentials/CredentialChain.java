@@ -194,7 +194,7 @@ public final class CredentialChain {
                         environment.path(TOKEN_FILE, file)));
     }
 
-    /** Every unusable sign-in means that there are no credentials. A command that can work without them would fail with 78. */
+    /** Reports invalid sign-in settings as missing credentials, so that a check that needs no credentials does not fail. */
     private static Optional<CredentialSource> refusedIfInvalid(Supplier<Optional<CredentialSource>> signIn) {
         try {
             return signIn.get();
