@@ -5,8 +5,8 @@
 // The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
-//DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall-core:0.13.0
+//DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
+//DEPS io.github.rollcall:rollcall-core:0.14.0
 //DEPS software.amazon.awssdk:autoscaling
 //DEPS software.amazon.awssdk:ec2
 //DEPS software.amazon.awssdk:elasticloadbalancing

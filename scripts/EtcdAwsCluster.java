@@ -1,7 +1,7 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
-//DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall-etcd-aws-cluster:0.13.0
+//DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
+//DEPS io.github.rollcall:rollcall-etcd-aws-cluster:0.14.0
 
 import io.github.rollcall.aws.AwsClients;
 import io.github.rollcall.aws.AwsOptions;

@@ -3,8 +3,8 @@
 //JAVA 17+
 //COMPILE_OPTIONS --release 17
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-//DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall-scripting:0.13.0
+//DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
+//DEPS io.github.rollcall:rollcall-scripting:0.14.0
 
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.script.Rollcall;

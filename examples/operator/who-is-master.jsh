@@ -2,8 +2,8 @@
 // Shows clustercron's master of each fleet. A name without a prefix, such as tg/, is a classic load balancer.
 // Usage: who-is-master.jsh [--profile NAME] [--region REGION] FLEET...
 //JAVA 17+
-//DEPS io.github.rollcall:rollcall-parent:0.13.0@pom
-//DEPS io.github.rollcall:rollcall-scripting:0.13.0
+//DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
+//DEPS io.github.rollcall:rollcall-scripting:0.14.0
 
 import io.github.rollcall.aws.AwsOptions
 import io.github.rollcall.script.*
