@@ -31,7 +31,7 @@ public final class Balancer {
     }
 
     /** The last write for a member. It is initial or draining until the given time. */
-    private record Write(boolean isRegistered, long settlesAt) {}
+    private record Write(boolean isRegistered, long sentAt, long settlesAt) {}
 
     final String name;
 
@@ -145,7 +145,8 @@ public final class Balancer {
     /** Adds members that have always been registered, so that even a lagging read shows them. */
     public Balancer with(String... ids) {
         return change(() -> List.of(ids)
-                .forEach(id -> history(new Member(id, null)).set(History.ALWAYS, new Write(true, History.ALWAYS))));
+                .forEach(id -> history(new Member(id, null))
+                        .set(History.ALWAYS, new Write(true, History.ALWAYS, History.ALWAYS))));
     }
 
     /** Registers a member now. AWS ignores the registration of an address that is being drained. */
@@ -153,7 +154,7 @@ public final class Balancer {
         return change(() -> {
             State state = state(member);
             if (!state.isRegistered() && !(ignoresDraining && state == State.DRAINING)) {
-                history(member).set(aws.now(), new Write(true, aws.now() + healthyAfter.toNanos()));
+                history(member).set(aws.now(), new Write(true, aws.now(), aws.now() + healthyAfter.toNanos()));
             }
         });
     }
@@ -164,7 +165,7 @@ public final class Balancer {
             State state = state(member);
             if (state.isRegistered()) {
                 long drain = state == State.UNUSED ? 0 : deregistrationDelay.toNanos();
-                history(member).set(aws.now(), new Write(false, aws.now() + drain));
+                history(member).set(aws.now(), new Write(false, aws.now(), aws.now() + drain));
             }
         });
     }
@@ -204,7 +205,7 @@ public final class Balancer {
         if (!hasListener || unusedBecause.containsKey(member.id())) {
             return State.UNUSED;
         }
-        if (time < write.settlesAt) {
+        if (time < write.settlesAt + aws.stallOf(write.sentAt)) {
             return State.INITIAL;
         }
         boolean isFailing =

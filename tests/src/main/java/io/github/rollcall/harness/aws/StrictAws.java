@@ -57,6 +57,14 @@ public final class StrictAws implements AutoCloseable {
         boolean isAfterEffect;
     }
 
+    private record Span(long from, long until) {
+        static final Span NEVER = new Span(0, 0);
+
+        boolean contains(long time) {
+            return from <= time && time < until;
+        }
+    }
+
     final ClassicApi classic = new ClassicApi(this);
     final TargetGroupsApi targetGroups = new TargetGroupsApi(this);
     final AutoScalingApi scaling = new AutoScalingApi(this);
@@ -71,6 +79,10 @@ public final class StrictAws implements AutoCloseable {
     private final List<Consumer<Call>> listeners = new ArrayList<>();
     private final Set<String> gone = new HashSet<>();
     private final Set<String> foreign = new HashSet<>();
+    private final List<Span> stalls = new ArrayList<>();
+    private Span staleness = Span.NEVER;
+    private Span slowness = Span.NEVER;
+    private Duration latency = Duration.ZERO;
     private Duration shortestLag = Duration.ZERO;
     private Duration longestLag = Duration.ZERO;
     private boolean hasLimits = true;
@@ -190,9 +202,40 @@ public final class StrictAws implements AutoCloseable {
         return this;
     }
 
+    /** Fails every request for this long. The load balancers keep their members. */
+    public StrictAws down(Duration time) {
+        return fail(ANY, "ServiceUnavailable", time);
+    }
+
+    /** For this long, each request is processed only after the given latency. */
+    public synchronized StrictAws slow(Duration latency, Duration time) {
+        this.latency = latency;
+        slowness = span(time);
+        return this;
+    }
+
+    /** For this long, registrations are accepted, but their health checks do not begin. The members stay {@code initial}. */
+    public synchronized StrictAws stallRegistrations(Duration time) {
+        stalls.add(span(time));
+        return this;
+    }
+
+    /** For this long, reads of load balancers and Auto Scaling show no change that is made from now on. */
+    public synchronized StrictAws staleReads(Duration time) {
+        staleness = span(time);
+        return this;
+    }
+
+    private Span span(Duration time) {
+        return new Span(now(), now() + time.toNanos());
+    }
+
     /** Ends all faults. The limits and the lag remain. */
     public synchronized StrictAws heal() {
         faults.clear();
+        slowness = Span.NEVER;
+        staleness = Span.NEVER;
+        stalls.replaceAll(stall -> new Span(stall.from, Math.min(stall.until, now())));
         return this;
     }
 
@@ -245,8 +288,17 @@ public final class StrictAws implements AutoCloseable {
         }
     }
 
+    /** Processes one request after its latency. */
+    SdkResponse handle(Api api, String caller, SdkRequest request) {
+        Duration delay = locked(() -> slowness.contains(now()) ? latency : Duration.ZERO);
+        if (!delay.isZero()) {
+            sleeper.accept(delay);
+        }
+        return process(api, caller, request);
+    }
+
     /** Authorizes, throttles and then processes one request. */
-    synchronized SdkResponse handle(Api api, String caller, SdkRequest request) {
+    private synchronized SdkResponse process(Api api, String caller, SdkRequest request) {
         String operation = Api.operation(request.getClass());
         String error = "";
         scaling.runDueHealthChecks();
@@ -308,7 +360,17 @@ public final class StrictAws implements AutoCloseable {
     /** Returns the moment from which a read is answered. */
     long readTime() {
         long spread = longestLag.minus(shortestLag).toNanos();
-        return now() - shortestLag.toNanos() - (spread == 0 ? 0 : random.nextLong(spread));
+        long time = now() - shortestLag.toNanos() - (spread == 0 ? 0 : random.nextLong(spread));
+        return staleness.contains(now()) ? Math.min(time, staleness.from - 1) : time;
+    }
+
+    /** Returns the nanoseconds for which a registration that was sent at the given time is stalled. */
+    long stallOf(long sentAt) {
+        long longest = 0;
+        for (Span stall : stalls) {
+            longest = stall.contains(sentAt) ? Math.max(longest, stall.until - sentAt) : longest;
+        }
+        return longest;
     }
 
     /** Declares that these instances belong to another account. */

@@ -64,6 +64,24 @@ class StrictAwsTest {
     }
 
     @Test
+    void eachFaultOfAnOutageEndsByItself() {
+        LoadBalancer web = web("tg");
+        aws.down(ofSeconds(5))
+                .slow(ofSeconds(2), ofSeconds(10))
+                .staleReads(ofSeconds(30))
+                .stallRegistrations(ofSeconds(60));
+
+        assertThat(accepted(3, () -> web.register(List.of(MEMBER)))).isEqualTo(1);
+        assertThat(simulation.elapsed()).isEqualTo(ofSeconds(6));
+        simulation.sleep(ofSeconds(23));
+        assertThat(web.health(MEMBER).state()).isEqualTo(State.ABSENT);
+        simulation.sleep(ofSeconds(40));
+        assertThat(web.health(MEMBER).state()).isEqualTo(State.INITIAL);
+        simulation.sleep(ofSeconds(1));
+        assertThat(web.health(MEMBER).state()).isEqualTo(State.IN_SERVICE);
+    }
+
+    @Test
     void route53AllowsFiveRequestsPerSecond() {
         aws.zone("Z1");
         Route53Client route53 = aws.client(Route53Client.class);
