@@ -143,6 +143,33 @@ class UnitMistakesTest implements Systemd {
         assertThat(report.exit()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-- nginx, KillMode=, set KillMode=mixed with",
+        "-- nginx, KillMode=none, set KillMode=mixed with",
+        "-- nginx, KillSignal=SIGQUIT, set KillSignal=SIGTERM with",
+        "-- nginx, RestartKillSignal=HUP, set RestartKillSignal=SIGTERM with",
+        "-- nginx, KillMode=control-group|KillSignal=3, set KillMode=mixed and KillSignal=SIGTERM with",
+        "-- nginx, KillMode=process|KillSignal=SIGINT, ''",
+        "-- nginx, KillSignal=QUIT|KillSignal=15, ''",
+        "--soft-drain, KillMode=, ''"
+    })
+    void aStopThatDefeatsTheDrainOfACommandIsAWarning(String options, String settings, String remedy) {
+        String unit = "server-with-presence.service";
+        installedDropIn = "[Service]|EnvironmentFile=|" + settings;
+        shown.put(unit, Map.of("LoadState", "loaded"));
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("elb-presence")).getCommandSpec());
+
+        Report report =
+                UnitCheck.of(unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, options)));
+
+        assertThat(report.rows())
+                .filteredOn(row -> row.check().equals("stop signal"))
+                .hasSize(remedy.isEmpty() ? 0 : 1)
+                .allSatisfy(row -> assertThat(row.finding().remedy()).startsWith(remedy));
+        assertThat(report.exit()).isZero();
+    }
+
     /** Returns what a command prints for {@code elb-presence@} with these options. */
     private static String output(List<String> command, String options) {
         if (command.contains("timespan")) {

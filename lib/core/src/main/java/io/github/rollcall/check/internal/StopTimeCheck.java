@@ -19,6 +19,7 @@ final class StopTimeCheck {
 
     private final ToolDefaults tool;
     private final List<String> words;
+    private final boolean hasCommand;
 
     /**
      * Creates the check of one command.
@@ -27,6 +28,7 @@ final class StopTimeCheck {
      */
     StopTimeCheck(ToolDefaults tool, String commandLine) {
         this.tool = tool;
+        this.hasCommand = commandLine.contains(" -- ");
         this.words = Stream.of(commandLine.split("[\\s=]+"))
                 .takeWhile(word -> !word.equals("--"))
                 .toList();
@@ -54,6 +56,11 @@ final class StopTimeCheck {
     /** Returns true if the command waits for its turn after a signal. */
     boolean takesTurns() {
         return !exitsByItself() && words.contains("--take-turns");
+    }
+
+    /** Returns true if the tool runs a server, which must outlive the drain. A job of clustercron has no drain. */
+    boolean runsServer() {
+        return hasCommand && tool.name().equals("elb-presence");
     }
 
     private boolean exitsByItself() {

@@ -1,7 +1,6 @@
 package io.github.rollcall.check.internal;
 
 import io.github.rollcall.tool.internal.SystemdStop;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks that a unit has what {@code --take-turns} needs. Pure. */
@@ -20,18 +19,12 @@ final class TurnUnitCheck {
                             + " see docs/elb-presence-reference.md#the-units");
         }
         // systemd accepts the notifications of these types even without NotifyAccess=.
-        if (!last(unit, "Type").startsWith("notify")
-                && last(unit, "NotifyAccess").matches("|none")) {
+        if (!unit.last("Type").startsWith("notify") && unit.last("NotifyAccess").matches("|none")) {
             return Finding.warning(
                     unit.name()
                             + " ignores notifications, so systemd kills a host that waits longer than TimeoutStopSec",
                     "set Type=notify with systemctl edit" + SECTION);
         }
         return Finding.ok("only a restart waits for its turn");
-    }
-
-    private static String last(UnitFile unit, String key) {
-        List<String> values = unit.values(key);
-        return values.isEmpty() ? "" : values.get(values.size() - 1);
     }
 }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code settings file}: A drop-in has replaced {@code ExecStart=}, so that one of the unit's {@code ROLLCALL_} variables
  *       has no effect. Warning.
  *   <li>{@code stop timeout}: {@code TimeoutStopSec} does not exceed the time that the tool may need to stop. Warning.
+ *   <li>{@code stop signal}: The tool runs a server, and {@code KillMode} or the stop signal defeats the drain. Warning.
  *   <li>{@code taking turns}: The unit cannot tell a restart from a stop, or cannot extend its stop timeout. Warning.
  *   <li>{@code held services}: An active service is ordered after a service that waits for its turn. Warning.
  *   <li>{@code timer}: The timer is disabled, stopped or masked. Warning.
@@ -133,6 +134,9 @@ public final class UnitCheck {
                             .flatMap(daemon -> daemon.against(limit).stream())
                             .findFirst())
                     .ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
+            if (daemons.stream().anyMatch(StopTimeCheck::runsServer)) {
+                StopSignalCheck.of(unit).ifPresent(warning -> rows.add(new Row("stop signal", warning)));
+            }
             if (daemons.stream().anyMatch(StopTimeCheck::takesTurns)) {
                 rows.add(new Row("taking turns", TurnUnitCheck.of(unit)));
                 rows.addAll(related.heldServices());

@@ -101,6 +101,11 @@ record UnitFile(String name, List<Setting> all) {
         return values;
     }
 
+    /** Returns the value of a setting that is not a list, or an empty string if it has its default. */
+    String last(String key) {
+        return values(key).stream().reduce("", (earlier, later) -> later);
+    }
+
     /** Returns the units that a dependency such as {@code BindsTo=} names, with their specifiers. */
     List<String> dependencies(String key) {
         return all.stream()

@@ -2,6 +2,7 @@ package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.process.ChildProcess;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.NullMarked;
 final class SupervisedCommand {
     /** A command that already received the signal from the terminal has this long to exit before it gets SIGTERM. */
     private static final Duration TIME_TO_EXIT = Duration.ofSeconds(5);
+
+    private static final String EARLY_EXIT =
+            "the command exited before the instance had left, so requests may have failed;"
+                    + " make sure that only elb-presence gets the stop signal (systemd: KillMode=mixed, and no ExecStop= that stops"
+                    + " the command; supervisord: stopasgroup=false); see docs/elb-presence-reference.md#running-a-command";
 
     private final ChildProcess child;
     private final CompletableFuture<Integer> ended;
@@ -51,6 +57,9 @@ final class SupervisedCommand {
      * @return the command's exit code, unless that would hide a failed departure behind a clean exit
      */
     int stop(int departureCode) {
+        if (!isRunning() && shutdown.signal().isPresent()) {
+            Log.of("elb-presence").warn(EARLY_EXIT);
+        }
         // SIGHUP would only make a server reload its configuration.
         String signal = shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM");
         if (!child.signal(signal)) {
