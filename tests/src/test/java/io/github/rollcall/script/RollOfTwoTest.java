@@ -2,10 +2,13 @@ package io.github.rollcall.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.Outage;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.script.SimulatedScripts.Result;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,6 +85,11 @@ class RollOfTwoTest {
         });
     }
 
+    private void loop() {
+        Runnable patch = () -> world.simulation.sleep(Duration.ofSeconds(10));
+        world.run(rc -> rc.members("tg/api").forEach(member -> rc.whileOut(List.of(member), TIMEOUT, patch)));
+    }
+
     private Result roll() {
         return world.run(rc -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, deployed::add));
     }
@@ -97,6 +105,44 @@ class RollOfTwoTest {
         assertThat(run.err()).contains("i-2 is the only instance", "restore another member before the next run");
         assertThat(world.aws.calls("DeregisterTargets")).hasSize(1);
         assertThat(world.aws.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusMinutes(1));
+    }
+
+    /** The outage begins at a seeded moment. The operator runs a loop twice during the outage, and the roll afterwards. */
+    @ParameterizedTest
+    @EnumSource
+    void anOutageNeverEmptiesTheGroupAndTheNextRollRestoresIt(Outage outage, @TempDir Path root) throws IOException {
+        for (int seed = 0; seed < Tier.size(8, 100); seed++) {
+            world.close();
+            world = new SimulatedScripts(Files.createTempDirectory(root, "state"), seed * 7919L);
+            api = world.aws.targetGroup("api").with("i-1", "i-2").deregistrationDelay(Duration.ofSeconds(20));
+            Duration begin = Duration.ofMillis(world.simulation.random().nextInt(80_000));
+            world.simulation.after(begin, () -> outage.begin(world.aws, Duration.ofMinutes(30)));
+            List<List<Balancer.State>> states = new ArrayList<>();
+            world.aws.afterEachCall(call -> states.add(List.of(api.state("i-1"), api.state("i-2"))));
+
+            loop();
+            loop();
+            world.aws.heal();
+            world.simulation.sleep(Duration.ofMinutes(1));
+            Result last = roll();
+
+            assertThat(last.exit()).as("seed %d: %s", seed, last).isZero();
+            assertThat(states).as("seed %d", seed).allMatch(both -> both.contains(Balancer.State.HEALTHY));
+            assertThat(states.get(states.size() - 1)).as("seed %d", seed).containsOnly(Balancer.State.HEALTHY);
+        }
+    }
+
+    @Test
+    void aRegistrationThatAwsNeverShowsDoesNotMakeTheOtherInstanceAGroupOfOne() {
+        Result first = world.run(rc -> shipped.run(world.simulation.host(), rc, "api", TIMEOUT, id -> {
+            world.simulation.sleep(Duration.ofSeconds(1));
+            world.aws.stallRegistrations(Duration.ofHours(1)).staleReads(Duration.ofHours(1));
+        }));
+
+        assertThat(roll().exit()).isEqualTo(75);
+
+        assertThat(api.state("i-2")).isEqualTo(Balancer.State.HEALTHY);
+        assertThat(first.err()).doesNotContain("another client");
     }
 
     @Test

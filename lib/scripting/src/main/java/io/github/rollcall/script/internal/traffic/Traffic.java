@@ -302,6 +302,9 @@ final class Traffic {
         private final ChangedMember target;
         private long registeredAt = clock.time().nanoTime();
 
+        /** A member that stays absent proves no removal, because its registration may still be waiting in AWS. */
+        private boolean wasListed;
+
         Returning(ChangedMember target) {
             this.target = target;
         }
@@ -316,7 +319,8 @@ final class Traffic {
                 target.place().balancer().register(List.of(target.member()));
                 registeredAt = clock.time().nanoTime();
             }
-            if (!mayBeIgnored && isVisible && ChangedMember.isOut(health.state())) {
+            wasListed |= mayBeIgnored ? health.state() == State.INITIAL : health.state() != State.ABSENT;
+            if (!mayBeIgnored && wasListed && isVisible && ChangedMember.isOut(health.state())) {
                 removedAgain.add(key);
             } else {
                 removedAgain.remove(key);
