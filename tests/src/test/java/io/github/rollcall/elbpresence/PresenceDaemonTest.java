@@ -64,7 +64,7 @@ class PresenceDaemonTest {
                 .registerConverter(Duration.class, Durations::parse)
                 .parseArgs(timingOptions.isEmpty() ? new String[0] : timingOptions.split(" ", -1));
         return new SimulatedPresence(time, aws, lifecycleOptions).startOther(instance, (lifecycle, run) -> {
-            TargetSet targets = new TargetSet(aws.clients(ID, 0), this::identity, run.host());
+            TargetSet targets = new TargetSet(aws.clients(ID, 0), this::identity, Map.of(), run.host());
             targets.add(
                     List.of(), Stream.of(groups.split(" ", -1)).map(Ref::parse).toList());
             daemon = new PresenceDaemon(targets, timing, run.shutdown(), lifecycle, monitoring, run.host());

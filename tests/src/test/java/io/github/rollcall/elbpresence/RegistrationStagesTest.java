@@ -9,6 +9,7 @@ import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.ScriptedHealth;
 import io.github.rollcall.process.ChangeHistory;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,12 @@ class RegistrationStagesTest {
     private void given(String script) {
         balancer = new ScriptedHealth(script, time::nanoTime);
         target = new Target(
-                "tg/api", () -> balancer, () -> new InstanceIdentity("i-1", null, null, null), history, time.host());
+                "tg/api",
+                () -> balancer,
+                () -> new InstanceIdentity("i-1", null, null, null),
+                history,
+                Map.of(),
+                time.host());
     }
 
     private TargetRegistration keepFor(int seconds) {

@@ -21,6 +21,7 @@ import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class TargetRegistrationTest {
             this::find,
             () -> new InstanceIdentity("i-1", "10.0.0.1", "us-east-1", null),
             new ChangeHistory(),
+            Map.of(),
             timeline);
     private TargetRegistration registration = new TargetRegistration(target, timing, Period.until(shutdown, timeline));
 

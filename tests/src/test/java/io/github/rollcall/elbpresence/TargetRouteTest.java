@@ -18,6 +18,7 @@ import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.process.ChangeHistory;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,12 @@ class TargetRouteTest {
     private TargetRoute route(String script, UsedBy usedBy) {
         balancer = new ScriptedHealth(script, time::nanoTime);
         target = new Target(
-                "tg/api", () -> balancer, () -> new InstanceIdentity("i-1", null, null, null), history, time.host());
+                "tg/api",
+                () -> balancer,
+                () -> new InstanceIdentity("i-1", null, null, null),
+                history,
+                Map.of(),
+                time.host());
         return new TargetRoute(target, otherPorts, usedBy);
     }
 
@@ -126,6 +132,7 @@ class TargetRouteTest {
                 () -> TargetGroupClient.of(null, group, null),
                 () -> new InstanceIdentity("i-1", "10.0.0.1", null, null),
                 history,
+                Map.of(),
                 time.host());
         TargetRoute ofDaemon = new TargetRoute(ipv6, otherPorts, UsedBy.DAEMON);
 

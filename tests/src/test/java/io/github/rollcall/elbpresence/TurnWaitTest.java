@@ -84,6 +84,7 @@ class TurnWaitTest {
                 },
                 () -> new InstanceIdentity("i-1", null, null, null),
                 new ChangeHistory(),
+                Map.of(),
                 host);
         SystemdNotifier notifier = new SystemdNotifier() {
             @Override

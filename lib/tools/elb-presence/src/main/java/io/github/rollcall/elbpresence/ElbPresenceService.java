@@ -70,7 +70,7 @@ public final class ElbPresenceService {
             Timeline timeline) {
         this.timeline = timeline;
         this.aws = aws;
-        this.targets = new TargetSet(aws, identity, timeline);
+        this.targets = new TargetSet(aws, identity, timing.variables(), timeline);
         this.timing = timing;
         this.shutdown = shutdown;
         this.lifecycle = lifecycle;

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -55,6 +56,7 @@ final class Target {
     private final Supplier<LoadBalancer> finder;
     private final Supplier<InstanceIdentity> identity;
     private final ChangeHistory changes;
+    private final DepartureMark departure;
     private final Timeline timeline;
     private final AtomicReference<CompletableFuture<Boolean>> lastChange =
             new AtomicReference<>(CompletableFuture.completedFuture(true));
@@ -76,18 +78,21 @@ final class Target {
      *
      * @param label the name in logs and metrics: {@code elb/NAME} or {@code tg/NAME:PORT}
      * @param finder looks up the load balancer
+     * @param environment names the unit's state folder
      */
     Target(
             String label,
             Supplier<LoadBalancer> finder,
             Supplier<InstanceIdentity> identity,
             ChangeHistory changes,
+            Map<String, String> environment,
             Timeline timeline) {
         this.label = label;
         this.log = Log.of(label);
         this.finder = finder;
         this.identity = identity;
         this.changes = changes;
+        this.departure = new DepartureMark(environment, label);
         this.timeline = timeline;
     }
 
@@ -177,6 +182,10 @@ final class Target {
             }
             contact = Contact.MAY_BE_REGISTERED;
             registeredAt = OptionalLong.of(period.nanoTime());
+            // AWS ignores the registration of a draining address.
+            if (IpAddress.canonical(Objects.requireNonNull(member).id()) == null || health().state() == State.ABSENT) {
+                departure.clear();
+            }
             logChange("registered");
             return true;
         });
@@ -185,13 +194,34 @@ final class Target {
     /** Deregisters the instance unless the period is over, and returns whether AWS has accepted a deregistration. */
     boolean deregister(Period period) {
         return inTurn(() -> {
-            if (!change(period, found -> found.loadBalancer.deregister(List.of(found.member)))) {
+            if (!change(period, this::markAndDeregister)) {
                 return false;
             }
             if (health().isRegistered()) {
                 observe(requests.incrementAndGet(), new MemberHealth(member, State.DRAINING, "deregistered", ""));
             }
             logChange("deregistered");
+            return true;
+        });
+    }
+
+    private void markAndDeregister(Resolved found) {
+        departure.set(found.member);
+        found.loadBalancer.deregister(List.of(found.member));
+    }
+
+    /** Returns true if this process or its predecessor has sent a deregistration that may still be in effect. */
+    boolean mayHaveLeft() {
+        Member own = member;
+        return own != null && departure.isSetFor(own);
+    }
+
+    /** Does nothing after the end of the period, because a new departure may have begun. */
+    void forgetDeparture(Period period) {
+        inTurn(() -> {
+            if (!period.isOver()) {
+                departure.clear();
+            }
             return true;
         });
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Registers the instance with one target and keeps it registered for one period. One thread may act.
  *
  * <p>AWS shows a deregistration a few seconds late. If the instance is already registered at the start, elb-presence checks
- * again after 10 seconds, and only then is it ready.
+ * again after 10 seconds, and only then is it ready. {@link DepartureReversal} covers reads that are older than that.
  *
  * <p>A registration that AWS accepts but never shows is repeated even without {@code --reassert}. The instance is not
  * registered again while another client drains it.
@@ -54,6 +54,7 @@ final class TargetRegistration implements Activity {
     private final Period period;
     private final OutageLog outage;
     private final Polling polling;
+    private final DepartureReversal reversal;
     private final long startedAt;
 
     /** This is true if a deregistration preceded this period, so that an early health can predate it. */
@@ -70,6 +71,7 @@ final class TargetRegistration implements Activity {
         this.period = period;
         this.outage = new OutageLog(target.log());
         this.polling = Polling.ofReads(target::random);
+        this.reversal = new DepartureReversal(target, period);
         this.startedAt = period.nanoTime();
         this.lastRegisteredAt = startedAt;
         this.followsDeparture = target.contact() != Contact.NEVER_REGISTERED;
@@ -112,6 +114,9 @@ final class TargetRegistration implements Activity {
             if (polling.call(() -> isDue() && register())) {
                 polling.call(this::refreshHealth);
             }
+            if (isShownAsRegistered() && reversal.isDue()) {
+                polling.call(reversal::send);
+            }
         } catch (RollcallException e) {
             return period.isOver() ? Duration.ZERO : failed(e);
         }
@@ -125,12 +130,14 @@ final class TargetRegistration implements Activity {
         boolean isRechecked = stage == Stage.UNCERTAIN || hasReturnedWithin(TrafficRule.VISIBLE_WITHIN);
         Duration settled = isRechecked ? min(idle, TrafficRule.VISIBLE_WITHIN) : idle;
         Duration poll = polling.nextPause();
-        return switch (health.state()) {
-            case IN_SERVICE -> settled;
-            case UNUSED -> min(settled, UNUSED_POLL);
-            case ABSENT -> stage == Stage.SEEN ? min(idle, UNUSED_POLL) : poll;
-            case INITIAL, OUT_OF_SERVICE, DRAINING, UNKNOWN -> poll;
-        };
+        Duration pause =
+                switch (health.state()) {
+                    case IN_SERVICE -> settled;
+                    case UNUSED -> min(settled, UNUSED_POLL);
+                    case ABSENT -> stage == Stage.SEEN ? min(idle, UNUSED_POLL) : poll;
+                    case INITIAL, OUT_OF_SERVICE, DRAINING, UNKNOWN -> poll;
+                };
+        return isShownAsRegistered() ? min(pause, reversal.dueIn().orElse(pause)) : pause;
     }
 
     /** Returns true if the instance must be registered now. A removal by another client waits for {@code --reassert}. */
@@ -143,7 +150,8 @@ final class TargetRegistration implements Activity {
             health = refreshHealth();
         } catch (RollcallException e) {
             // The original tool's IAM policy allows registering but not reading the health.
-            if (target.exists() && AwsErrors.isDenied(e) && !isAccepted()) {
+            boolean needsNoRead = AwsErrors.isDenied(e) || (target.mayHaveLeft() && !AwsErrors.isThrottling(e));
+            if (target.exists() && needsNoRead && !isAccepted()) {
                 return true;
             }
             throw e;
@@ -266,7 +274,11 @@ final class TargetRegistration implements Activity {
     }
 
     private boolean isConfirmed() {
-        return stage == Stage.SEEN;
+        return stage == Stage.SEEN && !reversal.isDue();
+    }
+
+    private boolean isShownAsRegistered() {
+        return stage == Stage.UNCERTAIN || stage == Stage.SEEN;
     }
 
     private boolean isAccepted() {

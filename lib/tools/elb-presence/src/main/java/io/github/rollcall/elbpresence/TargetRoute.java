@@ -240,7 +240,8 @@ final class TargetRoute implements Route, Activity {
                     + unknown.cause().getMessage());
             target.addToHistory("deregister", String.valueOf(unknown.cause().getMessage()));
         } else if (outcome instanceof LeaveOutcome.RegisteredAgain) {
-            log().warn("not drained, because another client has registered the instance; it stays registered");
+            log().warn(
+                            "not drained: AWS still shows the instance as registered, because of a new registration or a delay in AWS");
         } else if (last != null) {
             if (outcome instanceof LeaveOutcome.Misconfigured
                     && (usedBy == UsedBy.DEREGISTER_ONLY || trigger.isForHook())) {

@@ -35,13 +35,15 @@ final class TargetSet {
     private final Log log = Log.of("elb-presence");
     private final AwsClients aws;
     private final Supplier<InstanceIdentity> identity;
+    private final Map<String, String> environment;
     private final Timeline timeline;
     private final ChangeHistory changes = new ChangeHistory();
     private final OtherPorts otherPorts = new OtherPorts();
     private final Map<String, Target> byKey = new LinkedHashMap<>();
     private Optional<Search> search = Optional.empty();
 
-    TargetSet(AwsClients aws, Supplier<InstanceIdentity> identity, Timeline timeline) {
+    TargetSet(AwsClients aws, Supplier<InstanceIdentity> identity, Map<String, String> environment, Timeline timeline) {
+        this.environment = environment;
         this.aws = aws;
         this.identity = identity;
         this.timeline = timeline;
@@ -56,7 +58,7 @@ final class TargetSet {
     }
 
     private Target add(String label, Supplier<LoadBalancer> finder) {
-        return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, timeline));
+        return byKey.computeIfAbsent(label, key -> new Target(label, finder, identity, changes, environment, timeline));
     }
 
     void addEverywhere(Supplier<Optional<String>> vpc, AddressLookup addresses) {
@@ -139,7 +141,8 @@ final class TargetSet {
                 ? result.label()
                 : result.label() + " " + result.instance().privateIp();
         if (!byKey.containsKey(key)) {
-            Target target = new Target(result.label(), result::loadBalancer, result::instance, changes, timeline);
+            Target target =
+                    new Target(result.label(), result::loadBalancer, result::instance, changes, environment, timeline);
             byKey.put(key, target);
             target.noteFound();
             found.accept(target);

@@ -12,6 +12,8 @@
  *       {@code TurnRuleTest}, {@code TakeTurnsTest}, {@code TurnCampaignTest}.
  *   <li>elb-presence does not undo a removal by another client: {@code TargetRegistration}. Tested by
  *       {@code RegistrationStagesTest}.
+ *   <li>A process undoes its predecessor's deregistration, whatever a read says: {@code DepartureMark}, {@code DepartureReversal}.
+ *       Tested by {@code ReturnAfterDepartureTest}.
  * </ul>
  */
 package io.github.rollcall.elbpresence;
