@@ -9,6 +9,7 @@ import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.Balancer.State;
+import io.github.rollcall.harness.aws.Outage;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.SimulatedPresence;
 import io.github.rollcall.harness.aws.SimulatedPresence.Run;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts one host on a simulated clock. The signal comes 14 seconds before an odd slot. */
@@ -242,6 +244,85 @@ class TakeTurnsTest {
         });
 
         assertThat(secondsUntilExit()).isGreaterThanOrEqualTo(14);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DOWN", "SLOW"})
+    void afterThreeFailedOrLateReadsARestartStaysRegistered(Outage outage) {
+        api.with(EARLIER);
+
+        String log = restartInShippedUnit(TURNS, run -> outage.begin(aws, ofMinutes(60)));
+
+        assertThat(secondsUntilExit()).isBetween(29L, 34L);
+        assertThat(aws.calls(DEREGISTER)).isEmpty();
+        assertThat(log).contains("warning: AWS is failing", "stays registered").doesNotContain("no other host");
+    }
+
+    @Test
+    void afterThreeFailedDeregistrationsARestartStaysWhereItHasNotLeft() {
+        api.with(EARLIER);
+        Balancer old = aws.classic("old").with(EARLIER);
+
+        String log = restartInShippedUnit(
+                TURNS + " --elb old", run -> aws.fail(DEREGISTER, "ServiceUnavailable", ofMinutes(60)));
+
+        assertThat(aws.calls(DEREGISTER)).hasSize(3);
+        assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
+        assertThat(old.state(ID)).isEqualTo(State.DRAINING);
+        assertThat(log).containsOnlyOnce("stays registered");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"throttled reads", "throttled changes", "two failures at a time", "slow day"})
+    void aRestartStillDrainsOnABadDay(String day) {
+        api.with(LATER);
+
+        restartInShippedUnit(TURNS, run -> {
+            switch (day) {
+                case "throttled reads" -> aws.throttle(HEALTH, ofMinutes(3));
+                case "throttled changes" -> aws.throttle(DEREGISTER, ofMinutes(3));
+                case "slow day" -> aws.slow(Duration.ofMillis(2_500), ofMinutes(3));
+                default -> {
+                    aws.slow(ofSeconds(5), ofSeconds(1));
+                    time.after(ofSeconds(20), () -> aws.fail(HEALTH, "ServiceUnavailable", 2));
+                }
+            }
+        });
+
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    @Test
+    void aStopThatNoUnitReportsAsARestartWaitsForAwsAndDeregisters() {
+        api.with(LATER);
+
+        restart(TURNS, run -> aws.down(ofMinutes(3)));
+
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    /** Each host sees a healthy peer, and all waits expire in the same second. */
+    @Test
+    void aKnownRestartStaysRegisteredEverywhereAtTheExpiry() {
+        api.with(LATER);
+        aws.targetGroup("shared").with(EARLIER);
+
+        String log = restartInShippedUnit(TURNS + ",shared", run -> {});
+
+        assertThat(aws.calls(DEREGISTER)).isEmpty();
+        assertThat(log).contains("warning: the wait for its turn has expired");
+    }
+
+    @Test
+    void halfOfTheHostsStayWhileAPeerIsInitial() {
+        api.with(LATER);
+
+        restartInShippedUnit(TURNS, run -> {
+            aws.stallRegistrations(ofMinutes(60));
+            api.register(new Member("i-8", null)).register(new Member("i-9", null));
+        });
+
+        assertThat(aws.calls(DEREGISTER)).isEmpty();
     }
 
     @Test

@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.Outage;
 import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.SimulatedPresence;
 import io.github.rollcall.harness.aws.StrictAws;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +105,48 @@ class TurnCampaignTest {
                     .as("seed %d", seed)
                     .isEmpty();
         }
+    }
+
+    /** Hosts cannot see each other leave through old reads, so that outage restarts only one host. */
+    @ParameterizedTest
+    @EnumSource
+    void anOutageNeverEmptiesATargetAndHealsByItself(Outage outage, @TempDir Path root) throws IOException {
+        for (int seed = 0; seed < Tier.size(10, 100); seed++) {
+            try (Simulation time = new Simulation(seed * 7919L + outage.name().hashCode())) {
+                Fleet fleet = inShippedUnits(time, seed, root);
+                time.checkAtEveryStep(fleet::requireHealthyMembers);
+
+                fleet.restartDuring(outage, outage == Outage.STALE ? 1 : fleet.hosts.size());
+
+                assertThat(fleet.faults).as("seed %d", seed).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void allHostsReturnAfterARestartWithOldReads(@TempDir Path root) throws IOException {
+        for (int seed = 0; seed < Tier.size(10, 100); seed++) {
+            try (Simulation time = new Simulation(seed * 7919L)) {
+                Fleet fleet = inShippedUnits(time, seed, root);
+
+                fleet.restartDuring(Outage.STALE, fleet.hosts.size());
+
+                assertThat(fleet.faults).as("seed %d", seed).isEmpty();
+            }
+        }
+    }
+
+    private static Fleet inShippedUnits(Simulation time, int seed, Path root) throws IOException {
+        Fleet fleet = new Fleet(time, Targets.values()[seed % Targets.values().length], Protocol.SLOTS);
+        for (int number = 0; number < (seed % 2 == 0 ? 2 : 4); number++) {
+            Fleet.Host host = fleet.new Host(number);
+            ShippedUnit unit = new ShippedUnit(Files.createTempDirectory(root, "host"));
+            unit.runs(host.tool);
+            unit.reportRestart();
+            fleet.hosts.add(host);
+        }
+        time.sleep(ofMinutes(2).plusMillis(time.random().nextInt(60_000)));
+        return fleet;
     }
 
     @Test
@@ -196,6 +241,31 @@ class TurnCampaignTest {
                 }
             }
             return faults;
+        }
+
+        /** The outage begins before or during the restarts. Every host must be back soon after its end. */
+        void restartDuring(Outage outage, int count) {
+            Duration length = ofMinutes(random.nextBoolean() ? 15 : 1 + random.nextInt(5));
+            time.after(ofSeconds(random.nextBoolean() ? 0 : random.nextInt(90)), () -> outage.begin(aws, length));
+            List<Host> restarted = hosts.subList(0, count);
+            int skew = random.nextBoolean() ? 1 : 20_000;
+            restarted.forEach(host -> time.after(ofMillis(random.nextInt(skew)), host::signal));
+            Duration end = time.elapsed().plus(length).plusMinutes(10);
+            while (faults.isEmpty() && !restarted.stream().allMatch(Host::isBack)) {
+                time.sleep(SAMPLE);
+                hosts.forEach(Host::follow);
+                if (time.elapsed().compareTo(end) > 0) {
+                    faults.add("a host has not returned");
+                }
+            }
+        }
+
+        void requireHealthyMembers() {
+            for (Watched watched : balancers) {
+                if (faults.isEmpty() && hosts.stream().noneMatch(host -> host.isHealthy(watched))) {
+                    faults.add(watched.name + " is empty at " + time.elapsed());
+                }
+            }
         }
 
         private void sample(Watched watched) {

@@ -11,6 +11,8 @@ import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +28,16 @@ final class TargetTurn {
         REFUSED
     }
 
+    /** The failures of each request are counted separately, because changes can fail while reads work. */
+    enum Request {
+        READ,
+        DEREGISTRATION
+    }
+
+    /** For reads, these are the one at the signal and those of two slots. */
+    private static final int FAILURES_OF_OUTAGE = 3;
+
+    private final Map<Request, Integer> failuresInARow = new EnumMap<>(Request.class);
     private final Target target;
     private final Duration linger;
     private Seen seen = Seen.NOTHING;
@@ -95,6 +107,24 @@ final class TargetTurn {
         return isServing ? Departure.POSTPONED : Departure.REFUSED;
     }
 
+    /** Counts a request that has not responded in time. */
+    synchronized void countLate(Request request) {
+        failuresInARow.merge(request, 1, Integer::sum);
+    }
+
+    /** Counts the latest response. Throttling neither extends nor ends a series of failures, because a large fleet causes it. */
+    synchronized void countResponse(Request request) {
+        if (failure.isEmpty() || isLasting(failure.get())) {
+            failuresInARow.remove(request);
+        } else if (!AwsErrors.isThrottling(failure.get())) {
+            failuresInARow.merge(request, 1, Integer::sum);
+        }
+    }
+
+    synchronized boolean isAwsFailing() {
+        return failuresInARow.values().stream().anyMatch(count -> count >= FAILURES_OF_OUTAGE);
+    }
+
     /** Returns true if the last read has shown no other healthy host, or has failed for a reason that may pass. */
     synchronized boolean mayHaveNoOtherHealthyHost() {
         return latest.map(hosts -> hosts.otherHealthy() == 0)
@@ -112,7 +142,7 @@ final class TargetTurn {
         if (!seen.hasOtherHosts()) {
             return target.label() + " lists no other host, but one may be restarting";
         }
-        return target.label() + " must keep " + seen.needed(reserve) + " of "
+        return target.label() + " must keep " + seen.needed(reserve, latest.get()) + " of "
                 + Math.max(seen.size(), latest.get().states().size())
                 + " hosts in service, and " + latest.get().otherHealthy() + " of the others "
                 + (latest.get().otherHealthy() == 1 ? "is" : "are") + " healthy";

@@ -124,9 +124,9 @@ final class TurnRule {
                     hasOtherHosts || hosts.states.keySet().stream().anyMatch(id -> !id.equals(hosts.own)));
         }
 
-        /** Returns how many hosts must stay in service. */
-        int needed(Reserve reserve) {
-            return reserve == Reserve.ONE ? 1 : Math.max(1, size / 2);
+        /** Returns how many hosts must stay in service. If AWS has not finished a registration, this host might not return either. */
+        int needed(Reserve reserve, Hosts hosts) {
+            return reserve == Reserve.ONE && !hosts.states.containsValue(State.INITIAL) ? 1 : Math.max(1, size / 2);
         }
     }
 
@@ -147,7 +147,7 @@ final class TurnRule {
             // This host may have just recovered. A host before it that has a newer response would rely on it.
             return Verdict.WAIT;
         }
-        if (hosts.isOwnOut() || hosts.healthyAfterOwn(slot) >= seen.needed(reserve)) {
+        if (hosts.isOwnOut() || hosts.healthyAfterOwn(slot) >= seen.needed(reserve, hosts)) {
             return Verdict.LEAVE;
         }
         boolean hasCoveredLinger = (seen.responses - RESPONSES_ALONE) * SLOT.toMillis() >= linger.toMillis();

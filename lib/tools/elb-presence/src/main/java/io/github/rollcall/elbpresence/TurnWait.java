@@ -1,6 +1,7 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.elbpresence.TargetTurn.Departure;
+import io.github.rollcall.elbpresence.TargetTurn.Request;
 import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
 import io.github.rollcall.lifecycle.internal.Period;
@@ -29,7 +30,7 @@ final class TurnWait {
      * The end of the wait.
      *
      * @param kept the targets in which the host stays registered
-     * @param deregistered the targets that have just accepted its deregistration
+     * @param deregistered the targets that have accepted its deregistration
      */
     record Turn(Set<Target> kept, Set<Target> deregistered) {}
 
@@ -56,6 +57,7 @@ final class TurnWait {
     private final Consumer<String> statusPage;
     private final long start;
     private final Instant expiry;
+    private final Set<Target> deregistered = new LinkedHashSet<>();
     private String shown = "";
 
     /**
@@ -111,8 +113,7 @@ final class TurnWait {
                     period.since(start));
             return Optional.empty();
         }
-        turn.get().kept.forEach(target -> target.log()
-                .info("no other host is known to be healthy, so the instance stays registered"));
+        turn.get().kept.forEach(target -> target.log().info("the instance stays registered, so it is not drained"));
         return turn;
     }
 
@@ -120,7 +121,18 @@ final class TurnWait {
     private Map<TargetTurn, Verdict> read(long slot) {
         Map<TargetTurn, Verdict> verdicts = startForEach(targets, target -> target.read(slot, reserve()));
         period.await(() -> verdicts.size() == targets.size(), TurnRule.WINDOW);
+        count(Request.READ, targets, verdicts.keySet());
         return verdicts;
+    }
+
+    private static void count(Request request, List<TargetTurn> asked, Set<TargetTurn> responded) {
+        for (TargetTurn target : asked) {
+            if (responded.contains(target)) {
+                target.countResponse(request);
+            } else {
+                target.countLate(request);
+            }
+        }
     }
 
     /**
@@ -150,7 +162,27 @@ final class TurnWait {
             return Optional.empty();
         }
         Map<TargetTurn, Verdict> verdicts = read(slot);
-        return turnInOutage(verdicts).or(() -> turnInSlot(verdicts, begin));
+        return turnInOutage(verdicts).or(() -> turnInSlot(verdicts, begin)).or(this::turnWithoutAws);
+    }
+
+    /** The restart may be a repair, and AWS may fail for hours. */
+    private Optional<Turn> turnWithoutAws() {
+        List<TargetTurn> failing = where(TargetTurn::isAwsFailing);
+        if (period.isOver() || !systemd.isRestart() || failing.isEmpty()) {
+            return Optional.empty();
+        }
+        log.warn(
+                "AWS is failing or too slow, so the restart no longer waits for its turn",
+                "target",
+                failing.get(0).target().label(),
+                "after",
+                period.since(start));
+        return Optional.of(withoutLeaving());
+    }
+
+    /** Keeps the host in every target that it has not already left. */
+    private Turn withoutLeaving() {
+        return new Turn(asSet(where(target -> !deregistered.contains(target.target()))), Set.copyOf(deregistered));
     }
 
     private Optional<Turn> turnInSlot(Map<TargetTurn, Verdict> verdicts, Instant begin) {
@@ -171,6 +203,9 @@ final class TurnWait {
     private Optional<Set<Target>> deregister(List<TargetTurn> leaving) {
         Map<TargetTurn, Departure> results = startForEach(leaving, target -> target.deregister(period));
         period.await(() -> results.size() == leaving.size(), TurnRule.SLOT);
+        count(Request.DEREGISTRATION, leaving, results.keySet());
+        Set<Target> accepted = asSet(where(target -> results.get(target) == Departure.ACCEPTED));
+        deregistered.addAll(accepted);
         List<TargetTurn> postponed = leaving.stream()
                 .filter(target -> results.getOrDefault(target, Departure.POSTPONED) == Departure.POSTPONED)
                 .toList();
@@ -178,7 +213,7 @@ final class TurnWait {
             show(describe(postponed));
             return Optional.empty();
         }
-        return Optional.of(asSet(where(target -> results.get(target) == Departure.ACCEPTED)));
+        return Optional.of(accepted);
     }
 
     /** Sends a request for each target concurrently. The map receives each result when it arrives. */
@@ -198,7 +233,10 @@ final class TurnWait {
                 "the wait for its turn has expired; restarting although requests may fail: " + describe(targets),
                 "after",
                 period.since(start));
-        return new Turn(asSet(where(TargetTurn::mayHaveNoOtherHealthyHost)), Set.of());
+        // Hosts that began to wait together also expire together, so none of them can rely on another.
+        return systemd.isRestart()
+                ? withoutLeaving()
+                : new Turn(asSet(where(TargetTurn::mayHaveNoOtherHealthyHost)), Set.of());
     }
 
     private List<TargetTurn> where(Predicate<TargetTurn> condition) {
