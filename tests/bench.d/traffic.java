@@ -107,7 +107,12 @@ class TrafficBench {
                 Contender.elbPresence(tool),
                 Contender.elbPresence(tool, "--soft-drain"),
                 Contender.elbPresence(tool, "--take-turns"));
+        boolean isRoot = "root".equals(System.getProperty("user.name"));
+        if (!isRoot) {
+            System.err.println("skipped, because it needs root: " + Scene.API_DOWN.title());
+        }
         return Stream.of(Scene.values())
+                .filter(scene -> isRoot || scene != Scene.API_DOWN)
                 .flatMap(scene -> contenders.stream().map(contender -> new Row(scene, contender)))
                 .filter(row -> selection.matcher(row.name()).find())
                 .toList();

@@ -1,6 +1,8 @@
 package io.github.rollcall.harness.traffic;
 
+import io.github.rollcall.harness.aws.StrictAws;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -11,6 +13,7 @@ import java.util.concurrent.Future;
 public enum Scene {
     SCALE_IN("scale-in", 2),
     SPOT("Spot interruption", 2),
+    API_DOWN("restart of all hosts while the API is down", 2),
     ROLL("roll that waits for each host", 2),
     HASTY_ROLL("roll that does not wait", 2),
     RESTART_ONE("restart of one host", 2),
@@ -35,12 +38,25 @@ public enum Scene {
     }
 
     /** Returns when every host is in service again or has shut down. */
-    void play(List<WebHost> hosts, Requests requests) throws IOException, InterruptedException, ExecutionException {
+    void play(StrictAws aws, List<WebHost> hosts, Requests requests)
+            throws IOException, InterruptedException, ExecutionException {
         switch (this) {
             case SCALE_IN -> hosts.get(0).scaleIn();
             case SPOT -> hosts.get(0).interruptSpot();
             case RESTART_ONE, RESTART_ONLY -> hosts.get(0).restart(requests).awaitInService();
-            case RESTART_ALL -> restartTogether(hosts, requests);
+            case RESTART_ALL -> {
+                restartTogether(hosts, requests);
+                hosts.forEach(WebHost::awaitInService);
+            }
+            case API_DOWN -> {
+                for (WebHost host : hosts) {
+                    host.reportRestarts();
+                }
+                // The daemons cannot report readiness, so the scene ends when the servers have restarted.
+                aws.down(Duration.ofHours(1));
+                restartTogether(hosts, requests);
+                aws.heal();
+            }
             case ROLL -> {
                 for (WebHost host : hosts) {
                     host.restart(requests).awaitInService();
@@ -62,7 +78,7 @@ public enum Scene {
             for (Future<WebHost> restart : hosts.stream()
                     .map(host -> threads.submit(() -> host.restart(requests)))
                     .toList()) {
-                restart.get().awaitInService();
+                restart.get();
             }
         } finally {
             threads.shutdownNow();

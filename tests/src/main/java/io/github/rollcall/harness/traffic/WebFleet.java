@@ -45,7 +45,7 @@ public final class WebFleet {
                     hosts.add(new WebHost(number, aws, GROUP, contender));
                 }
                 hosts.forEach(WebHost::awaitInService);
-                return measure(scene, group, hosts);
+                return measure(scene, aws, group, hosts);
             } finally {
                 for (WebHost host : hosts) {
                     host.close();
@@ -54,14 +54,14 @@ public final class WebFleet {
         }
     }
 
-    private static Result measure(Scene scene, Balancer group, List<WebHost> hosts)
+    private static Result measure(Scene scene, StrictAws aws, Balancer group, List<WebHost> hosts)
             throws IOException, InterruptedException, ExecutionException {
         try (Haproxy haproxy = new Haproxy(hosts.stream().collect(Collectors.toMap(WebHost::id, WebHost::port)));
                 TargetGroupFollower follower = new TargetGroupFollower(group, haproxy);
                 Requests requests = new Requests(haproxy.port())) {
             requests.continueFor(BEFORE);
             long start = System.nanoTime();
-            scene.play(hosts, requests);
+            scene.play(aws, hosts, requests);
             Duration length = Duration.ofNanos(System.nanoTime() - start);
             requests.continueFor(AFTER);
             follower.requireRunning();

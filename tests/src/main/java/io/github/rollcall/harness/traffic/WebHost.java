@@ -9,6 +9,8 @@ import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.loadbalancer.Member;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,6 +35,9 @@ final class WebHost implements AutoCloseable {
     private final MetadataServer metadata;
     private final ScalingInstance instance;
     private final WebServer server = new WebServer();
+    private final String invocation =
+            "%08x%024x".formatted(ProcessHandle.current().pid(), server.port());
+    private final Path restartMark = Path.of("/run/rollcall-restart-" + invocation);
     private final Optional<ToolCommand> command;
     private final List<Integer> exitCodes = new CopyOnWriteArrayList<>();
     private volatile Optional<ToolRun> daemon;
@@ -46,6 +51,7 @@ final class WebHost implements AutoCloseable {
         command = contender.daemon().map(tool -> tool.aws(aws.url())
                 .on(metadata)
                 .env("TARGET_GROUP", groupName)
+                .env("INVOCATION_ID", invocation)
                 .env("HOST_ID", id));
         daemon = command.map(ToolCommand::start);
     }
@@ -72,6 +78,11 @@ final class WebHost implements AutoCloseable {
         server.startAgain();
         daemon = command.map(ToolCommand::start);
         return this;
+    }
+
+    /** Reports every later stop as a restart, with the file that the unit creates. This needs root. */
+    void reportRestarts() throws IOException {
+        Files.writeString(restartMark, "");
     }
 
     void awaitInService() {
@@ -115,6 +126,7 @@ final class WebHost implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        Files.deleteIfExists(restartMark);
         // A daemon in this process cannot be killed. Without a delay, it exits quickly.
         group.deregistrationDelay(Duration.ZERO);
         try (server;
