@@ -62,8 +62,7 @@ public final class Balancer {
 
     /** Returns the ARN of a target group. */
     public String arn() {
-        return "arn:aws:elasticloadbalancing:" + StrictAws.REGION + ":123456789012:targetgroup/" + name
-                + "/0123456789abcdef";
+        return aws.balancingArn("targetgroup/" + name);
     }
 
     /** Sets how long a new member is {@code initial}. The default is 10 seconds. */
@@ -144,9 +143,8 @@ public final class Balancer {
 
     /** Adds members that have always been registered, so that even a lagging read shows them. */
     public Balancer with(String... ids) {
-        return change(() -> List.of(ids)
-                .forEach(id -> history(new Member(id, null))
-                        .set(History.ALWAYS, new Write(true, History.ALWAYS, History.ALWAYS))));
+        return change(() -> List.of(ids).forEach(id -> history(new Member(id, null))
+                .set(History.ALWAYS, new Write(true, History.ALWAYS, History.ALWAYS))));
     }
 
     /** Registers a member now. AWS ignores the registration of an address that is being drained. */

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkClient;
@@ -51,6 +52,7 @@ public final class StrictAws implements AutoCloseable {
 
     private static final class Fault {
         String operation;
+        Predicate<SdkRequest> selects = request -> true;
         String code;
         long until = Long.MAX_VALUE;
         long times = Long.MAX_VALUE;
@@ -86,6 +88,7 @@ public final class StrictAws implements AutoCloseable {
     private Duration shortestLag = Duration.ZERO;
     private Duration longestLag = Duration.ZERO;
     private boolean hasLimits = true;
+    private volatile String account = "123456789012";
     private HttpFront front;
 
     /** Creates an account on a simulated clock. */
@@ -159,6 +162,16 @@ public final class StrictAws implements AutoCloseable {
         return this;
     }
 
+    /** Sets the account ID in the ARNs. */
+    public StrictAws account(String id) {
+        account = id;
+        return this;
+    }
+
+    String balancingArn(String resource) {
+        return "arn:aws:elasticloadbalancing:" + REGION + ":" + account + ":" + resource + "/0123456789abcdef";
+    }
+
     /** Turns off the request limits. */
     public synchronized StrictAws withoutLimits() {
         hasLimits = false;
@@ -183,6 +196,11 @@ public final class StrictAws implements AutoCloseable {
     /** Fails the next requests of an operation. */
     public StrictAws fail(String operation, String code, int times) {
         return add(operation, code, fault -> fault.times = times);
+    }
+
+    /** Fails the selected requests until {@link #heal}. */
+    public StrictAws fail(Predicate<SdkRequest> selects, String code) {
+        return add(ANY, code, fault -> fault.selects = selects);
     }
 
     /** Processes the next requests of an operation, but responds with a server error. */
@@ -303,7 +321,7 @@ public final class StrictAws implements AutoCloseable {
         String error = "";
         scaling.runDueHealthChecks();
         try {
-            Fault fault = nextFault(operation);
+            Fault fault = nextFault(operation, request);
             if (fault != null && !fault.isAfterEffect) {
                 throw Api.error(fault.code, message(fault.code, operation));
             }
@@ -325,10 +343,10 @@ public final class StrictAws implements AutoCloseable {
         }
     }
 
-    private Fault nextFault(String operation) {
+    private Fault nextFault(String operation, SdkRequest request) {
         faults.removeIf(fault -> fault.times <= 0 || fault.until <= now());
         for (Fault fault : faults) {
-            if (matches(fault.operation, operation)) {
+            if (matches(fault.operation, operation) && fault.selects.test(request)) {
                 fault.times--;
                 return fault;
             }

@@ -28,9 +28,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
 
 /** The API of target groups. */
 final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client {
-    private static final String LOAD_BALANCER =
-            "arn:aws:elasticloadbalancing:" + StrictAws.REGION + ":123456789012:loadbalancer/app/web/0123456789abcdef";
-
     final Map<String, Balancer> groups = new TreeMap<>();
 
     TargetGroupsApi(StrictAws aws) {
@@ -59,13 +56,12 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                 : wanted.stream().map(this::find).toList();
         Page<Balancer> page = Page.of(all, request.marker(), request.pageSize(), 400);
         return DescribeTargetGroupsResponse.builder()
-                .targetGroups(
-                        page.items().stream().map(TargetGroupsApi::describe).toList())
+                .targetGroups(page.items().stream().map(this::describe).toList())
                 .nextMarker(page.nextMarker())
                 .build();
     }
 
-    private static TargetGroup describe(Balancer group) {
+    private TargetGroup describe(Balancer group) {
         return TargetGroup.builder()
                 .targetGroupArn(group.arn())
                 .targetGroupName(group.name)
@@ -73,7 +69,7 @@ final class TargetGroupsApi extends Api implements ElasticLoadBalancingV2Client 
                 .port(group.port)
                 .vpcId(StrictAws.VPC)
                 .targetType(group.ofAddresses ? TargetTypeEnum.IP : TargetTypeEnum.INSTANCE)
-                .loadBalancerArns(group.hasListener() ? List.of(LOAD_BALANCER) : List.of())
+                .loadBalancerArns(group.hasListener() ? List.of(aws.balancingArn("loadbalancer/app/web")) : List.of())
                 .build();
     }
 
