@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsRequest;
 
 /** Runs scripts for two accounts with the same names and addresses, from one state folder. */
 class TwoAccountsTest {
@@ -37,7 +38,7 @@ class TwoAccountsTest {
         production = new SimulatedScripts(state);
         staging = new SimulatedScripts(state);
         production.aws.withoutLimits();
-        staging.aws.withoutLimits();
+        staging.aws.withoutLimits().account("210987654321");
         production.aws.foreign("i-s1", "i-s2");
         staging.aws.foreign("i-p1", "i-p2");
         production.useKey("ASIAPRODUCTION");
@@ -205,7 +206,15 @@ class TwoAccountsTest {
             production.denyEc2();
         }
 
-        Result result = production.run(rc -> rc.putBack(rc.leftOut("elb/web"), TIMEOUT));
+        int before = production.aws.calls("DescribeInstanceHealth").size();
+
+        Result result = production.run(rc -> {
+            List<Registration> leftOut = rc.leftOut("elb/web");
+            assertThat(production.aws.calls("DescribeInstanceHealth"))
+                    .as("the profile decides, so the load balancer is only listed")
+                    .hasSize(before + 1);
+            rc.putBack(leftOut, TIMEOUT);
+        });
 
         assertThat(result.exit()).as(result.err()).isZero();
         assertThat(web.state("i-p2").isRegistered()).isTrue();
@@ -273,5 +282,114 @@ class TwoAccountsTest {
         patchAll(staging, "elb/web");
 
         assertThat(records()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Throttling", "ServiceUnavailable", "AccessDenied"})
+    void aTakeOutKeepsTheRecordOfAnotherAccountsGroupOfTheSameName(String error) throws IOException {
+        Balancer api = production.aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2");
+        staging.aws.ipTargetGroup("api");
+        Balancer test = staging.aws.ipTargetGroup("test").with("10.0.0.1", "10.0.0.2");
+        production.run(rc -> rc.takeOut(rc.registrations("10.0.0.2", ""), TIMEOUT));
+        Map<Path, String> before = records();
+        if (!error.isEmpty()) {
+            staging.aws.fail(
+                    request -> request instanceof DescribeTargetGroupsRequest lookup
+                            && lookup.names().contains("api"),
+                    error);
+        }
+
+        Result result = staging.run(rc -> rc.takeOut(rc.registrations("10.0.0.2", ""), TIMEOUT));
+
+        assertThat(result.exit()).as(result.err()).isZero();
+        assertThat(test.registered()).hasSize(1);
+        assertThat(records()).containsAllEntriesOf(before);
+        assertThat(production.run(rc -> rc.putBack("10.0.0.2", TIMEOUT)).exit()).isZero();
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
+    void anEmptyLoadBalancerDoesNotMakeARecordOurs() throws IOException {
+        web(production, "i-p1");
+        web(staging);
+        failInProduction("i-p1");
+        staging.denyEc2();
+        Map<Path, String> before = records();
+        List<String> patched = new ArrayList<>();
+
+        Result result = staging.run(rc ->
+                rc.members("elb/web").forEach(one -> rc.whileOut(List.of(one), TIMEOUT, () -> patched.add(one.id()))));
+
+        assertThat(patched).isEmpty();
+        assertThat(result.exit()).as(result.err()).isZero();
+        assertThat(result.err()).containsOnlyOnce("probably in another account");
+        assertThat(records()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Throttling", "ServiceUnavailable"})
+    void aFailedListingDelaysAPutBackAndDoesNotMakeARecordOurs(String error) throws IOException {
+        Balancer web = web(production, "i-p1", "i-p2");
+        web(staging, "i-s1");
+        failInProduction("i-p2");
+        Map<Path, String> before = records();
+        production.useKey("ASIAROTATED");
+        for (SimulatedScripts account : List.of(staging, production)) {
+            account.denyEc2();
+            account.aws.fail("DescribeInstanceHealth", error, 2);
+        }
+
+        assertThat(staging.run(rc -> rc.putBack("i-p2", TIMEOUT)).exit()).isNotZero();
+        assertThat(records()).isEqualTo(before);
+
+        assertThat(production.run(rc -> rc.putBack("i-p2", TIMEOUT)).exit()).isZero();
+        assertThat(web.registered()).hasSize(2);
+    }
+
+    @Test
+    void aRotatedKeyResumesAfterAThrottledLookupOfItsGroup() {
+        Balancer api = production.aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2");
+        failInProduction("10.0.0.2");
+        production.useKey("ASIAROTATED");
+        production.aws.fail("DescribeTargetGroups", "Throttling", 3);
+
+        assertThat(production.run(rc -> rc.putBack("10.0.0.2", TIMEOUT)).exit()).isZero();
+        assertThat(api.registered()).hasSize(2);
+    }
+
+    @Test
+    void aThrottledScriptInAnotherAccountDoesNotEndAnInterruptedLoop() throws IOException {
+        production.aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2");
+        web(staging, "i-s1");
+        production.run(rc -> {
+            List<Registration> first = rc.registrations("10.0.0.1", "");
+            rc.takeOut(first, TIMEOUT);
+            rc.putBack(first, TIMEOUT);
+            rc.takeOut(rc.registrations("10.0.0.2", ""), TIMEOUT);
+            throw new SimulatedScripts.Kill();
+        });
+        Map<Path, String> before = records();
+        staging.aws.throttle("DescribeTargetGroups", TIMEOUT);
+
+        assertThat(staging.run(rc -> rc.members("elb/web")).exit()).isZero();
+
+        assertThat(records()).isEqualTo(before);
+    }
+
+    @Test
+    void aPutBackByNameInTheWrongAccountDoesNotTakeOverTheRecord() throws IOException {
+        web(production, "i-p1", "i-p2");
+        web(staging, "i-s1");
+        staging.aws.notRunning("i-p2");
+        failInProduction("i-p2");
+        Map<Path, String> before = records();
+        List<Registration> named = List.of(Registration.of("elb/web", "i-p2"));
+
+        assertThat(staging.run(rc -> rc.putBack(named, TIMEOUT)).exit()).isNotZero();
+        assertThat(records()).isEqualTo(before);
+
+        production.useKey("ASIAROTATED");
+        assertThat(production.run(rc -> rc.putBack(named, TIMEOUT)).exit()).isZero();
+        assertThat(records()).isEmpty();
     }
 }

@@ -17,7 +17,7 @@
  *   <li>A script keeps the last healthy member in service: {@code LastMemberRule}. Tested by {@code LastMemberRuleTest}.
  *   <li>An interrupted loop does not empty a load balancer: {@code RollDetector}, {@code LastMemberGuard}. Tested by
  *       {@code RepeatedLoopTest}.
- *   <li>A record acts only in its own account: {@code AccountCheck}. Tested by {@code TwoAccountsTest}.
+ *   <li>A record acts only in its own account: {@code AccountRule}. Tested by {@code AccountRuleTest} and {@code TwoAccountsTest}.
  *   <li>A script puts back only the members that it took out: {@code MemberLookup}, {@code ChangedMember}. Tested by
  *       {@code ScriptsWithASecondActorTest}.
  *   <li>A script records a member before it deregisters that member: {@code RegistrationChange}, {@code DeregistrationRecords}.

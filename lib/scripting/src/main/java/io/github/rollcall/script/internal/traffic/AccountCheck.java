@@ -2,27 +2,26 @@ package io.github.rollcall.script.internal.traffic;
 
 import io.github.rollcall.aws.internal.CredentialDigest;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.script.internal.traffic.AccountRule.Fact;
+import io.github.rollcall.script.internal.traffic.AccountRule.Verdict;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides whether a record belongs to the account of this run. All accounts share one state folder, and can use the same names and
- * addresses. STS is not called, because a host may have no route to it. Thread-safe.
- *
- * <p>A record that was written with the same access key is ours. Otherwise, the record of a target group is ours if its name leads to
- * the same ARN. A classic load balancer has no ARN, so its members decide, whose IDs are unique across accounts. If they are
- * all different, EC2 decides. Without a response from EC2, a record is ours if it was written with the same configured identity, or if the
- * load balancer knows the instance.
+ * Collects the facts from which {@link AccountRule} decides, and makes no further request once it has a verdict. All accounts share one
+ * state folder, and can use the same names and addresses. STS is not called, because a host may have no route to it. Thread-safe.
  */
 @NullMarked
 final class AccountCheck {
@@ -41,7 +40,8 @@ final class AccountCheck {
 
     private final Balancers balancers;
     private final Map<String, Set<String>> listings = new ConcurrentHashMap<>();
-    private final Map<String, Boolean> verdicts = new ConcurrentHashMap<>();
+    private final Map<String, Verdict> verdicts = new ConcurrentHashMap<>();
+    private final Set<String> ignored = ConcurrentHashMap.newKeySet();
     private volatile String credentials = "";
 
     AccountCheck(Balancers balancers) {
@@ -66,105 +66,146 @@ final class AccountCheck {
                         : listed.stream().sorted().limit(MOST_MEMBERS).toList());
     }
 
+    /** Returns the verdict about a record. It makes requests only for a record that was written with another key. */
+    Verdict verdict(Deregistration record, Evidence evidence) {
+        return new Inquiry(record, evidence).run();
+    }
+
     /**
-     * Returns true if the record is of this account. It makes requests only for a record that was written with another key.
+     * Returns true if this run may treat the member as left out. That includes an unknown record of a target group, because
+     * {@link MemberLookup} compares the ARN before any change.
      *
-     * @throws RollcallException with {@link ExitCode#TEMPORARY} if only EC2 can tell, and it throttles
+     * @throws RollcallException if the record of a classic load balancer is unknown because a request has failed
      */
-    boolean isOurs(Deregistration record, DeregistrationFiles files) {
-        Evidence evidence = files.evidence(record.key());
-        if (!evidence.credentials().isEmpty() && evidence.credentials().equals(credentials())) {
-            return true;
+    boolean mayResume(Deregistration record, Evidence evidence) {
+        Inquiry inquiry = new Inquiry(record, evidence);
+        Verdict verdict = inquiry.run();
+        if (verdict != Verdict.UNKNOWN || !isClassic(record)) {
+            return verdict != Verdict.FOREIGN;
         }
-        if (!isClassic(record) && listings.containsKey(record.place())) {
-            return true;
+        if (!inquiry.failures.isEmpty()) {
+            RollcallException failure = inquiry.failures.get(0);
+            throw RollcallException.withRemedy(
+                    failure.exit(),
+                    "cannot tell whether " + record.member() + ", which a script took out of " + record.balancer()
+                            + ", belongs to this account: " + failure.problem(),
+                    failure.isTransient() ? "run the script again" : failure.remedy(),
+                    failure);
         }
-        Boolean known = verdicts.get(record.key());
-        if (known != null) {
-            return known;
+        if (ignored.add(record.key())) {
+            Log.of(record.balancer())
+                    .warn(
+                            "ignoring the record of a member that a script took out, probably in another account; to be certain, allow"
+                                    + " ec2:DescribeInstances",
+                            "member",
+                            record.member());
         }
-        try {
-            if (!isClassic(record)) {
-                return decide(
-                        record,
-                        account(balancers.named(record.balancer()).key()).equals(account(record.place())));
+        return false;
+    }
+
+    /** The requests about one record, and their results. */
+    private final class Inquiry {
+        private final Deregistration record;
+        private final Evidence evidence;
+        private final Set<Fact> facts = EnumSet.noneOf(Fact.class);
+        private final List<RollcallException> failures = new ArrayList<>();
+
+        Inquiry(Deregistration record, Evidence evidence) {
+            this.record = record;
+            this.evidence = evidence;
+        }
+
+        Verdict run() {
+            addIf(
+                    Fact.SAME_KEY,
+                    !evidence.credentials().isEmpty() && evidence.credentials().equals(credentials()));
+            addIf(
+                    Fact.SAME_PROFILE,
+                    !evidence.scope().isEmpty() && evidence.scope().equals(scope()));
+            addIf(Fact.EARLIER_RELEASE, evidence.equals(Evidence.NONE));
+            addIf(Fact.ARN_OF_SAME_ACCOUNT, !isClassic(record) && listings.containsKey(record.place()));
+            Verdict earlier = verdicts.get(record.key());
+            if (earlier != null && isUndecided()) {
+                return earlier;
             }
+            if (isClassic(record)) {
+                request(this::compareMembers, this::noteFailedLookup);
+                request(this::findInEc2, this::noteFailureOfEc2);
+                if (listings.containsKey(record.place())) {
+                    request(this::findInBalancer, failures::add);
+                }
+            } else {
+                request(this::compareArns, this::noteFailedLookup);
+            }
+            Verdict verdict = AccountRule.decide(facts);
+            if (failures.isEmpty() || verdict == Verdict.OURS) {
+                verdicts.put(record.key(), verdict);
+            }
+            return verdict;
+        }
+
+        private boolean isUndecided() {
+            return AccountRule.decide(facts) == Verdict.UNKNOWN;
+        }
+
+        private void request(Runnable request, Consumer<RollcallException> onFailure) {
+            try {
+                if (isUndecided()) {
+                    request.run();
+                }
+            } catch (RollcallException e) {
+                Log.of(record.balancer()).trace(e);
+                onFailure.accept(e);
+            }
+        }
+
+        private void compareArns() {
+            boolean isSame = account(balancers.named(record.balancer()).key()).equals(account(record.place()));
+            facts.add(isSame ? Fact.ARN_OF_SAME_ACCOUNT : Fact.ARN_OF_OTHER_ACCOUNT);
+        }
+
+        private void compareMembers() {
             if (!listings.containsKey(record.place())) {
                 Place place = balancers.named(record.balancer());
                 note(place, place.balancer().health());
             }
-        } catch (RollcallException e) {
-            Log.of(record.balancer()).trace(e);
-            // Unless this account lacks the load balancer, the caller reads it too, and reports the failure.
-            return e.exit() != ExitCode.CONFIG
-                    && (!isClassic(record) || isOurInstance(record, evidence).orElse(true));
+            Set<String> listed = listings.getOrDefault(record.place(), Set.of());
+            addIf(
+                    Fact.SHARED_MEMBER,
+                    listed.contains(digest(record.member().id())) || !Collections.disjoint(listed, evidence.members()));
         }
-        return decide(record, isOurMember(record, evidence, files));
-    }
 
-    private boolean decide(Deregistration record, boolean isOurs) {
-        verdicts.put(record.key(), isOurs);
-        return isOurs;
-    }
+        private void noteFailedLookup(RollcallException failure) {
+            failures.add(failure);
+            addIf(Fact.NO_SUCH_BALANCER, failure.exit() == ExitCode.CONFIG);
+            addIf(Fact.ARN_LOOKUP_FAILED, !isClassic(record));
+        }
 
-    private boolean isOurMember(Deregistration record, Evidence evidence, DeregistrationFiles files) {
-        Set<String> listed = listings.getOrDefault(record.place(), Set.of());
-        if (listed.contains(digest(record.member().id())) || !Collections.disjoint(listed, evidence.members())) {
-            return true;
+        private void findInEc2() {
+            boolean isListed = balancers.hosts().find(record.member().id()).isPresent();
+            facts.add(isListed ? Fact.EC2_LISTS_INSTANCE : Fact.EC2_LACKS_INSTANCE);
         }
-        Optional<Boolean> isOurs = isOurInstance(record, evidence);
-        if (isOurs.isPresent()) {
-            return isOurs.get();
-        }
-        Set<String> takenOut =
-                files.all().stream().map(other -> digest(other.member().id())).collect(Collectors.toSet());
-        if (evidence.members().isEmpty()
-                || (listed.isEmpty() && takenOut.containsAll(evidence.members()))
-                || isKnownToTheBalancer(record)) {
-            return true;
-        }
-        Log.of(record.balancer())
-                .warn(
-                        "ignoring the record of a member that a script took out, probably in another account; to be certain, allow"
-                                + " ec2:DescribeInstances",
-                        "member",
-                        record.member());
-        return false;
-    }
 
-    /** Returns nothing if EC2 is denied or unreachable, because a script must keep working without EC2. */
-    private Optional<Boolean> isOurInstance(Deregistration record, Evidence evidence) {
-        try {
-            return Optional.of(balancers.hosts().find(record.member().id()).isPresent());
-        } catch (RollcallException e) {
-            if (!evidence.scope().isEmpty() && evidence.scope().equals(scope())) {
-                return Optional.of(true);
+        /** Only throttling counts as a failure, because a script must keep working without EC2. */
+        private void noteFailureOfEc2(RollcallException failure) {
+            if (failure.exit() == ExitCode.TEMPORARY) {
+                failures.add(failure);
+                facts.add(Fact.EC2_THROTTLED);
+            } else {
+                facts.add(Fact.EC2_UNAVAILABLE);
             }
-            if (e.exit() == ExitCode.TEMPORARY) {
-                if (isKnownToTheBalancer(record)) {
-                    return Optional.of(true);
-                }
-                throw RollcallException.withRemedy(
-                        ExitCode.TEMPORARY,
-                        "cannot tell whether " + record.member() + ", which a script took out of " + record.balancer()
-                                + ", belongs to this account: " + e.problem(),
-                        "run the script again",
-                        e);
-            }
-            Log.of(record.balancer()).trace(e);
-            return Optional.empty();
         }
-    }
 
-    /** A classic load balancer reports a deregistered instance as {@code OutOfService}, and rejects an ID that it cannot find. */
-    private boolean isKnownToTheBalancer(Deregistration record) {
-        return listings.containsKey(record.place())
-                && balancers
-                        .named(record.balancer())
-                        .balancer()
-                        .health(record.member())
-                        .word()
-                        .equals("OutOfService");
+        private void findInBalancer() {
+            MemberHealth health = balancers.named(record.balancer()).balancer().health(record.member());
+            addIf(Fact.BALANCER_KNOWS_INSTANCE, health.word().equals("OutOfService"));
+        }
+
+        private void addIf(Fact fact, boolean holds) {
+            if (holds) {
+                facts.add(fact);
+            }
+        }
     }
 
     private String scope() {
@@ -188,7 +229,7 @@ final class AccountCheck {
         return credentials;
     }
 
-    private static boolean isClassic(Deregistration record) {
+    static boolean isClassic(Deregistration record) {
         return record.place().startsWith(BalancerName.CLASSIC);
     }
 

@@ -3,6 +3,7 @@ package io.github.rollcall.script.internal.traffic;
 import io.github.rollcall.aws.internal.InstanceAddresses;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
+import io.github.rollcall.script.internal.traffic.AccountRule.Verdict;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -78,9 +79,16 @@ final class DeregistrationRecords {
         return Optional.ofNullable(unsaved.get(key)).or(() -> files().find(key));
     }
 
-    /** A record of another account is neither used nor changed. */
-    boolean isOfThisAccount(Deregistration record) {
-        return ofThisRun.contains(record.key()) || account.isOurs(record, files().quiet());
+    /** Returns whose record this is. Only a record that is ours may be changed or deleted. */
+    Verdict accountOf(Deregistration record) {
+        return ofThisRun.contains(record.key())
+                ? Verdict.OURS
+                : account.verdict(record, files().evidence(record.key()));
+    }
+
+    /** Returns true if this run may treat the member as left out, and fails as {@link AccountCheck#mayResume} does. */
+    boolean mayResume(Deregistration record) {
+        return ofThisRun.contains(record.key()) || account.mayResume(record, files().evidence(record.key()));
     }
 
     /** Runs a block, and writes the name of the job into the records that the block saves. */
@@ -174,14 +182,9 @@ final class DeregistrationRecords {
         });
     }
 
-    /** A script that has finished does not fail because of a record whose account is unknown. That record stays unchanged. */
     private void endRoll(Deregistration record) {
-        try {
-            if (isOfThisAccount(record)) {
-                write(record.inRoll(""));
-            }
-        } catch (RollcallException e) {
-            Log.of(record.balancer()).trace(e);
+        if (accountOf(record) == Verdict.OURS) {
+            write(record.inRoll(""));
         }
     }
 
@@ -303,11 +306,9 @@ final class DeregistrationRecords {
                 .toList();
     }
 
-    /** Returns the records of an instance or address in this account, including those that no longer apply. */
+    /** Returns the records of an instance or address in all accounts, including those that no longer apply. */
     List<Deregistration> recordedFor(Deregistration.Owner owner) {
-        return files().all().stream()
-                .filter(record -> record.belongsTo(owner) && isOfThisAccount(record))
-                .toList();
+        return files().all().stream().filter(record -> record.belongsTo(owner)).toList();
     }
 
     private List<Deregistration> current(Predicate<Deregistration> isWanted, Predicate<Deregistration> isInService) {
@@ -327,7 +328,7 @@ final class DeregistrationRecords {
     }
 
     private boolean applies(Deregistration record, boolean isInService) {
-        if (!isInService && !isOfThisAccount(record)) {
+        if (!isInService && !mayResume(record)) {
             return false;
         }
         if (MemberLocks.isTaken(folder(), record.key())) {

@@ -119,11 +119,16 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
     /** A roll must not undo the {@code takeOut} of another script, such as drain-node. */
     private boolean mayContinue(Deregistration record, Registration given, Call call) {
         return switch (call) {
-            case PUT_BACK -> true;
+            case PUT_BACK -> !isNamed(given) || isOfThisAccount(record);
             case TAKE_OUT -> records.isUnfinished(record) || ChangedMember.isOut(given.state()) || isNamed(given);
             case WHILE_OUT, HOLD ->
                 record.isTemporary() || (records.isUnfinished(record) && given.state() != State.DRAINING);
         };
+    }
+
+    /** The record was found by its key, which contains the account only for a target group. */
+    private boolean isOfThisAccount(Deregistration record) {
+        return !AccountCheck.isClassic(record) || records.accountOf(record) == AccountRule.Verdict.OURS;
     }
 
     private Origin origin(

@@ -5,6 +5,7 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.script.Registration;
+import io.github.rollcall.script.internal.traffic.AccountRule.Verdict;
 import io.github.rollcall.script.internal.traffic.Balancers.Row;
 import io.github.rollcall.script.internal.traffic.Deregistration.Owner;
 import io.github.rollcall.script.internal.traffic.MemberLookup.Call;
@@ -132,7 +133,7 @@ public final class ScriptRegistrations {
                 rows.stream().map(row -> row.health().member().id()).collect(Collectors.toSet());
         return found.stream()
                 .filter(record -> listed.contains(record.owner().id()))
-                .filter(record -> record.owner().id().startsWith("i-") || records.isOfThisAccount(record))
+                .filter(record -> record.owner().id().startsWith("i-") || records.mayResume(record))
                 .map(record -> record.owner().id())
                 .collect(Collectors.toSet());
     }
@@ -223,6 +224,7 @@ public final class ScriptRegistrations {
             // The other records are from before the instance last served, and must not be put back with the new ones.
             records.recordedFor(found.owner()).stream()
                     .filter(old -> !old.isTemporary() && !kept.contains(old.key()) && records.isAbandoned(old))
+                    .filter(old -> records.accountOf(old) == Verdict.OURS)
                     .forEach(records::forget);
         }
         new RegistrationChange(clock, records, traffic).takeOut(targets);
@@ -259,7 +261,13 @@ public final class ScriptRegistrations {
     public void putBack(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
         Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
-        List<ChangedMember> targets = lookup.targets(List.of(), records.recordedFor(owner), Call.PUT_BACK, traffic);
+        List<Deregistration> recorded = new ArrayList<>();
+        traffic.forEach(records.recordedFor(owner), record -> record + " was not registered", record -> {
+            if (records.mayResume(record)) {
+                recorded.add(record);
+            }
+        });
+        List<ChangedMember> targets = lookup.targets(List.of(), recorded, Call.PUT_BACK, traffic);
         if (targets.isEmpty()) {
             traffic.throwFailures();
             SearchResult found = search(owner, traffic.retry());
@@ -395,7 +403,9 @@ public final class ScriptRegistrations {
     }
 
     private String reminders(Owner owner) {
-        List<Deregistration> recorded = records.recordedFor(owner);
+        List<Deregistration> recorded = records.recordedFor(owner).stream()
+                .filter(record -> records.accountOf(record) != Verdict.FOREIGN)
+                .toList();
         return recorded.isEmpty()
                 ? ""
                 : "; a script took out " + recorded + "; " + recorded.get(0).remedy();
