@@ -58,7 +58,14 @@ class CredentialProcessTerminalTest extends AwsScene {
     void theOperatorSeesThePromptAndAnswersIt() throws IOException {
         ToolRunner tool = tool("sh -c '{ printf code? >&2 && read code && [ $code = 123456 ]; } </dev/tty'");
 
-        assertThat(shown(onATerminal(tool, "\"$@\" 2>/dev/null"))).contains("code?");
+        assertThat(shown(onATerminal(tool, "\"$@\" >/dev/null"))).contains("code?");
+    }
+
+    @Test
+    void aJobThatRedirectsItsStderrHasNoOperator() throws IOException {
+        assertThat(shown(onATerminal(tool("echo chatter >&2"), "set -o pipefail; \"$@\" 2>&1 | cat")))
+                .contains("not found")
+                .doesNotContain("chatter");
     }
 
     @Test

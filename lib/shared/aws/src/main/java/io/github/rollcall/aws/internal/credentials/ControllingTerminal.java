@@ -12,14 +12,31 @@ import org.jspecify.annotations.NullMarked;
 /** The terminal from which this process was started. */
 @NullMarked
 final class ControllingTerminal {
-    static final File DEVICE = new File("/dev/tty");
+    private static final File DEVICE = new File("/dev/tty");
 
     private static final Path STATUS = Path.of("/proc/self/stat");
 
     private ControllingTerminal() {}
 
+    /** Returns true if somebody can respond to a prompt. A job under {@code ssh -t} or in CI also has a terminal, but redirects stderr. */
+    static boolean hasOperator() {
+        return isInForeground() && isStandardError();
+    }
+
+    private static boolean isStandardError() {
+        try {
+            Process test = new ProcessBuilder("/bin/sh", "-c", "test -t 2 && echo yes")
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            return test.getInputStream().readAllBytes().length > 0;
+        } catch (IOException e) {
+            Log.of("credentials").debug("cannot tell whether stderr is a terminal: " + e.getMessage());
+            return false;
+        }
+    }
+
     /** Returns true if this process has a terminal, and belongs to the process group that may read it. */
-    static boolean isInForeground() {
+    private static boolean isInForeground() {
         try {
             new FileInputStream(DEVICE).close();
             if (Files.exists(STATUS)) {

@@ -9,6 +9,7 @@ import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -31,7 +32,7 @@ final class CredentialProcess {
     /** This command keeps the terminal from suspending the tool if the process uses it from the background. */
     private static final String PREAMBLE = "trap '' TTIN TTOU; ";
 
-    private final boolean hasOperator = ControllingTerminal.isInForeground();
+    private final boolean hasOperator = ControllingTerminal.hasOperator();
     private final CredentialSource.Command source;
     private final Duration limit;
 
@@ -67,7 +68,7 @@ final class CredentialProcess {
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         if (hasOperator) {
             // Its stdin stays empty, because a process may read it to the end. A prompt reads from /dev/tty.
-            builder.redirectError(ControllingTerminal.DEVICE);
+            builder.redirectError(ProcessBuilder.Redirect.INHERIT);
         }
         CallerEnvironment.restore(builder.environment());
         try {
@@ -85,20 +86,25 @@ final class CredentialProcess {
         }
         int exit = process.waitFor();
         if (exit != 0) {
-            throw RollcallException.withRemedy(
-                    ExitCode.REFUSED,
-                    failure(ExitCode.REFUSED, "exited with " + exit).problem(),
-                    "run it in a shell to see its error",
-                    null);
+            throw failure(ExitCode.REFUSED, "exited with " + exit, "run it in a shell to see its error");
         }
         return ExpiringCredentials.parse(
                 TextFiles.decode(output), problem -> failure(ExitCode.REFUSED, "printed " + problem));
     }
 
-    private RollcallException failure(int exit, String what) {
-        return new RollcallException(
+    private RollcallException failure(int exit, String what, String... remedies) {
+        List<String> advice = new ArrayList<>(List.of(remedies));
+        // The AWS CLI uses no shell, so it passes these characters on.
+        if (exit == ExitCode.REFUSED
+                && source.commandLine().replaceAll("'[^']*'", "").matches(".*[&;|<>()$`].*")) {
+            advice.add(
+                    "if a name in the command contains a shell character such as & or $, put that name in single quotes");
+        }
+        return RollcallException.withRemedy(
                 exit,
                 "no AWS credentials: the credential_process of profile " + Printable.quote(source.profile()) + " "
-                        + what);
+                        + what,
+                String.join("; ", advice),
+                null);
     }
 }
