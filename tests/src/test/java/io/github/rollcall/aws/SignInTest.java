@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,11 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the sign-ins of {@code aws sso login} and {@code aws login}. */
 class SignInTest extends SignInScene {
-    private void assertFails(InProcess probe, int exit, String... messages) {
+    private String assertFails(InProcess probe, int exit, String... messages) {
         InProcess.Run run = probe.run();
         assertThat(run.exit()).as("%s", run).isEqualTo(exit);
         assertThat(run.err()).contains(messages).doesNotContain(SignInServices.SECRET);
         assertThat(calls).isEmpty();
+        return run.err();
     }
 
     @ParameterizedTest
@@ -80,12 +83,26 @@ class SignInTest extends SignInScene {
     }
 
     @ParameterizedTest
-    @CsvSource({"legacy, 401, UnauthorizedException", "session, 403, ForbiddenException"})
-    void aRefusalOfTheRoleIsReported(String profile, int status, String code) throws IOException {
-        signIn(profile, VALID);
-        services.fail("/federation/credentials", new Response(status, code, "{\"message\": \"No access\"}"));
+    @CsvSource({
+        "legacy, 401, UnauthorizedException, '', run: aws sso login",
+        "session, 403, ForbiddenException, '', Admin",
+        "session, 404, ResourceNotFoundException, '', sso_role_name",
+        "session, 400, InvalidRequestException, '', sso_account_id",
+        "console, 403, AccessDeniedException, TOKEN_EXPIRED, run: aws login",
+        "console, 403, AccessDeniedException, USER_CREDENTIALS_CHANGED, run: aws login",
+        "console, 403, AccessDeniedException, INSUFFICIENT_PERMISSIONS, signin:CreateOAuth2Token"
+    })
+    void aRefusalAdvisesASignInOnlyIfThatCanHelp(String profile, int status, String code, String error, String remedy)
+            throws IOException {
+        boolean isConsole = profile.equals("console");
+        signIn(profile, isConsole ? EXPIRED : VALID);
+        services.fail(
+                isConsole ? "/v1/token" : "/federation/credentials",
+                new Response(status, code, "{\"message\": \"No access\", \"error\": \"" + error + "\"}"));
 
-        assertFails(as(profile), 77, "No access", "aws sso login");
+        String err = assertFails(as(profile), 77, "No access", remedy);
+
+        assertThat(err.contains("login --profile")).as(err).isEqualTo(remedy.startsWith("run:"));
     }
 
     @Test
@@ -214,5 +231,86 @@ class SignInTest extends SignInScene {
                 as("p"),
                 78,
                 "has a region and 'credential_process = aws configure export-credentials --profile p --format process'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"session, /token", "console, /v1/token"})
+    void aRotatedRefreshTokenIsSavedForTheNextRefresh(String profile, String path) throws IOException {
+        Path token = signIn(profile, EXPIRED);
+        String key = keyOf(as(profile));
+        Files.writeString(token, Files.readString(token).replaceAll("(\"expiresAt\":\")[^\"]+", "$1" + Instant.EPOCH));
+
+        assertThat(keyOf(as(profile))).isEqualTo(key);
+        assertThat(services.paths()).filteredOn(path::equals).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"session", "console"})
+    void theFileStaysValidIfALongerTokenIsStoredDuringARefresh(String profile) throws IOException {
+        Path token = signIn(profile, EXPIRED);
+        Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r-----"));
+        Map<String, Object> before = Files.readAttributes(token, "unix:uid,gid,mode");
+        String longer = Files.readString(token).replace(SignInServices.SECRET, SignInServices.SECRET.repeat(9));
+        services.beforeNextRequest(() -> {
+            try {
+                Files.writeString(token, longer);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+
+        assertThat(keyOf(as(profile))).isEqualTo(keyOf(as(profile)));
+        assertThat(Files.readAttributes(token, "unix:uid,gid,mode")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            'team'"'"'s sandbox' | team's sandbox
+            'team'\\''s sandbox' | team's sandbox
+            team\\'s\\ sandbox   | team's sandbox
+            "team's sandbox"     | team's sandbox
+            team's sandbox       | team's sandbox
+            "a \\"b\\" \\c"      | a "b" \\c
+            corp\\me             | corp\\me
+            """)
+    void aHeaderCanBeQuotedAsForAShell(String header, String name) throws IOException {
+        services.ssoLogin(home, name, VALID);
+        write(
+                ".aws/config",
+                "[sso-session " + header + "]|" + PORTAL + "[profile " + header + "]|sso_session = " + name + "|"
+                        + SSO);
+
+        assertThat(keyOf(as(name))).isEqualTo(ROLE_KEY);
+    }
+
+    @Test
+    void aProcessThatFailsWithAnUnquotedNameGetsAdviceThatWorks() throws IOException {
+        Path keys = write("R&D/Operator", document("AKIAPROCESS"));
+        write(
+                ".aws/config",
+                "[profile bare]|credential_process = cat " + keys + "|[profile quoted]|credential_process = cat '"
+                        + keys + "'|[profile broken]|credential_process = false '" + keys + "'");
+
+        assertThat(assertFails(as("bare"), 77, "in single quotes")).doesNotContain("Operator");
+        assertThat(assertFails(as("broken"), 77, "run it in a shell")).doesNotContain("quotes");
+        assertThat(keyOf(as("quoted"))).isEqualTo("AKIAPROCESS");
+    }
+
+    @Test
+    void aMissingProfileIsNamedIfThereIsNoRegion() {
+        InProcess probe = probe().env("AWS_ACCESS_KEY_ID", "AKIAVARIABLE").env("AWS_SECRET_ACCESS_KEY", SECRET);
+        assertThat(keyOf(probe.env("AWS_PROFILE", "prdo"))).isEqualTo("AKIAVARIABLE");
+        calls.clear();
+        metadata.close();
+
+        assertFails(probe.args("--profile", "prdo"), 78, "prdo", "no profile of that name");
+        // These keys need no profile, so a daemon must keep waiting for the metadata service.
+        assertFails(probe.env("AWS_PROFILE", "prdo"), 69, "prdo", "no profile of that name");
+        assertThat(assertFails(probe.args("--profile", "session"), 69, "metadata"))
+                .doesNotContain("no profile of that name");
     }
 }

@@ -161,12 +161,7 @@ public final class AwsClients extends ClientDetails {
      */
     public String region() {
         return AwsErrors.configuring(() -> {
-            Configured region = configuredRegion()
-                    .or(() -> Optional.ofNullable(metadata().identity().region())
-                            .filter(name -> !name.isBlank())
-                            .map(name -> new Configured("the region from the metadata service", name)))
-                    .orElseThrow(() -> Diagnosis.withRemedyAfterColon(
-                            ExitCode.CONFIG, "no region", "specify --region or set AWS_REGION", null));
+            Configured region = configuredRegion().orElseGet(this::instanceRegion);
             String name = region.value();
             // Emulators and compatible services have other region names, and the SDK has some for global services.
             boolean isAccepted = RegionNames.isValid(name)
@@ -267,6 +262,18 @@ public final class AwsClients extends ClientDetails {
                 .filter(name -> !name.isBlank())
                 .map(name -> new Configured("--region", name.strip()))
                 .or(() -> configuration().region());
+    }
+
+    private Configured instanceRegion() {
+        try {
+            return Optional.ofNullable(metadata().identity().region())
+                    .filter(name -> !name.isBlank())
+                    .map(name -> new Configured("the region from the metadata service", name))
+                    .orElseThrow(() -> Diagnosis.withRemedyAfterColon(
+                            ExitCode.CONFIG, "no region", "specify --region or set AWS_REGION", null));
+        } catch (RollcallException e) {
+            throw configuration().files().explainMissingRegion(e);
+        }
     }
 
     private boolean hasCustomEndpoint() {

@@ -4,7 +4,9 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.IniFile;
 import io.github.rollcall.tool.IniFile.Section;
 import io.github.rollcall.tool.IniFile.Setting;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.Diagnosis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +103,24 @@ public final class AwsFiles {
         }
     }
 
+    String missing(Configured name) {
+        return name.source() + " is " + Printable.quote(name.value()) + ", and no profile of that name is in "
+                + names();
+    }
+
+    /**
+     * Names the selected profile in a failure to find the region, if that profile does not exist. The exit code changes only for
+     * {@code --profile}, because keys in variables work without the profile of {@code AWS_PROFILE}.
+     */
+    public RollcallException explainMissingRegion(RollcallException failure) {
+        return selection()
+                .filter(name -> unreadable.isEmpty() && profile(name.value()).isEmpty())
+                .map(name -> environment.profileOption().isPresent()
+                        ? new RollcallException(ExitCode.CONFIG, missing(name))
+                        : Diagnosis.prefixed(missing(name), failure))
+                .orElse(failure);
+    }
+
     /** Returns the names of both files, for messages. */
     public String names() {
         return configPath + " or " + credentialsPath;
@@ -170,11 +190,12 @@ public final class AwsFiles {
         return isFound ? Optional.of(defaults) : Optional.empty();
     }
 
-    /** Matches a header such as {@code profile name}, in which the name may be quoted. */
+    /** Matches a header such as {@code profile name}, in which the name is literal or quoted as for a shell. */
     private static boolean isHeader(String header, String kind, String name) {
         String[] words = header.split("\\s+", 2);
         return words.length == 2
                 && words[0].equals(kind)
-                && List.of(name, '"' + name + '"', "'" + name + "'").contains(words[1]);
+                && (List.of(name, '"' + name + '"', "'" + name + "'").contains(words[1])
+                        || ShellWords.split(words[1]).equals(List.of(name)));
     }
 }

@@ -2,23 +2,33 @@ package io.github.rollcall.aws.internal.credentials;
 
 import com.google.gson.JsonObject;
 import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.tool.IniFile.Setting;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.services.signin.SigninClient;
 import software.amazon.awssdk.services.signin.internal.DpopAuthPlugin;
+import software.amazon.awssdk.services.signin.model.AccessDeniedException;
 import software.amazon.awssdk.services.signin.model.AccessToken;
 import software.amazon.awssdk.services.signin.model.CreateOAuth2TokenRequest;
+import software.amazon.awssdk.services.signin.model.CreateOAuth2TokenResponse;
 import software.amazon.awssdk.services.signin.model.CreateOAuth2TokenResponseBody;
+import software.amazon.awssdk.services.signin.model.OAuth2ErrorCode;
 
 /** Reads the credentials that {@code aws login} has stored, and refreshes them as the AWS CLI does. */
 @NullMarked
-record ConsoleSignIn(StsClients clients, SignInToken token) {
+record ConsoleSignIn(StsClients clients, SignInToken token, Optional<Setting> profileRegion) {
     private static final Duration REFRESH_BEFORE_EXPIRY = Duration.ofMinutes(5);
+    private static final Predicate<String> IS_REGION =
+            Pattern.compile("[a-z0-9-]+").asMatchPredicate();
 
     ExpiringCredentials credentials() {
         if (!(token.fields().get("accessToken") instanceof JsonObject key)) {
@@ -43,10 +53,7 @@ record ConsoleSignIn(StsClients clients, SignInToken token) {
     }
 
     private void refresh(JsonObject key) {
-        CreateOAuth2TokenRequest request = request();
-        CreateOAuth2TokenResponseBody fresh = token.call(
-                        clients, SigninClient.builder(), Optional.empty(), signin -> signin.createOAuth2Token(request))
-                .tokenOutput();
+        CreateOAuth2TokenResponseBody fresh = redeem().tokenOutput();
         if (fresh == null || fresh.accessToken() == null || fresh.expiresIn() == null || fresh.refreshToken() == null) {
             throw AwsErrors.foreign("no token in the response");
         }
@@ -61,6 +68,43 @@ record ConsoleSignIn(StsClients clients, SignInToken token) {
         key.addProperty("expiresAt", expiry.toString());
         token.fields().addProperty("refreshToken", fresh.refreshToken());
         token.save();
+    }
+
+    /** A refresh token is valid only in the region of its sign-in, which not every version of the AWS CLI stores. */
+    private CreateOAuth2TokenResponse redeem() {
+        Optional<String> stored =
+                ExpiringCredentials.field(token.fields(), "signInRegion").filter(IS_REGION);
+        if (stored.isPresent() || profileRegion.isEmpty()) {
+            return redeemIn(stored);
+        }
+        try {
+            return redeemIn(profileRegion.map(Setting::value).filter(IS_REGION));
+        } catch (RollcallException e) {
+            if (e.isTransient() || lacksPermission(e)) {
+                throw e;
+            }
+            // AWS_REGION or --region may have overridden the profile during the sign-in too.
+            Log.of("credentials").debug("trying the region of the call: " + e.problem());
+            return redeemIn(Optional.empty());
+        }
+    }
+
+    private CreateOAuth2TokenResponse redeemIn(Optional<String> region) {
+        CreateOAuth2TokenRequest request = request();
+        return token.call(
+                clients,
+                SigninClient.builder(),
+                region,
+                signin -> signin.createOAuth2Token(request),
+                refusal -> lacksPermission(refusal)
+                        ? "allow signin:CreateOAuth2Token for the user or role that signed in"
+                        : token.signInAgain());
+    }
+
+    private static boolean lacksPermission(RollcallException refusal) {
+        return Stream.<Throwable>iterate(refusal, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof AccessDeniedException denied
+                        && denied.error() == OAuth2ErrorCode.INSUFFICIENT_PERMISSIONS);
     }
 
     /** The plugin signs the request with the private key of the sign-in, which the service requires. */

@@ -250,13 +250,14 @@ public final class CredentialChain {
     }
 
     private CredentialSource signIn(AwsProfile profile, CredentialSource.SignIn.Method method, Path tokenFile) {
-        return new CredentialSource.SignIn(profile.name(), method, tokenFile, secondProfile());
+        return new CredentialSource.SignIn(
+                profile.name(), method, profile.setting("region"), tokenFile, secondProfile());
     }
 
     /** Returns the remedy for a profile that only the AWS CLI can use. */
     private String secondProfile() {
         return "select a second profile that has a region and 'credential_process = aws configure export-credentials --profile "
-                + files.selectedName() + " --format process'";
+                + ShellWords.quote(files.selectedName()) + " --format process'";
     }
 
     /** Reads the key file of the first EC2 command-line tools, which the AWS CLI still supports. */
@@ -325,9 +326,7 @@ public final class CredentialChain {
     }
 
     private AwsProfile existing(Configured name) {
-        return files.profile(name.value())
-                .orElseThrow(() -> invalid(name.source() + " is " + Printable.quote(name.value())
-                        + ", and no profile of that name is in " + files.names()));
+        return files.profile(name.value()).orElseThrow(() -> invalid(files.missing(name)));
     }
 
     private RollcallException invalid(AwsProfile profile, String problem) {

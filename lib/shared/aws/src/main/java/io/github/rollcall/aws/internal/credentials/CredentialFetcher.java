@@ -74,7 +74,7 @@ public final class CredentialFetcher {
     private ExpiringCredentials signIn(CredentialSource.SignIn source, SignInToken token) {
         return source.method() instanceof CredentialSource.SignIn.IdentityCenter role
                 ? new IdentityCenterSignIn(clients, token, role).credentials()
-                : new ConsoleSignIn(clients, token).credentials();
+                : new ConsoleSignIn(clients, token, source.region()).credentials();
     }
 
     ExpiringCredentials instanceRole() {

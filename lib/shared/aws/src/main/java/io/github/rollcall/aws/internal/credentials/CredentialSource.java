@@ -1,5 +1,6 @@
 package io.github.rollcall.aws.internal.credentials;
 
+import io.github.rollcall.tool.IniFile.Setting;
 import io.github.rollcall.tool.Printable;
 import java.net.URI;
 import java.nio.file.Path;
@@ -118,10 +119,12 @@ public sealed interface CredentialSource {
     /**
      * A profile for which the user signs in with the AWS CLI.
      *
+     * @param region the region of this profile, which is not part of the identity
      * @param tokenFile the file in which the AWS CLI keeps the sign-in
      * @param alternative tells the user how to let the AWS CLI obtain the credentials
      */
-    record SignIn(String profile, Method method, Path tokenFile, String alternative) implements CredentialSource {
+    record SignIn(String profile, Method method, Optional<Setting> region, Path tokenFile, String alternative)
+            implements CredentialSource {
         /** The way of signing in, with the settings that select the account and the role. */
         sealed interface Method {}
 

@@ -3,6 +3,7 @@ package io.github.rollcall.aws.internal.credentials;
 import com.google.gson.JsonObject;
 import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,8 @@ record IdentityCenterSignIn(StsClients clients, SignInToken token, CredentialSou
                         Optional.of(role.region()),
                         sso -> sso.getRoleCredentials(request -> request.accountId(role.account())
                                 .roleName(role.role())
-                                .accessToken(accessToken)))
+                                .accessToken(accessToken)),
+                        this::remedy)
                 .roleCredentials();
         if (issued == null || issued.expiration() == null) {
             throw AwsErrors.foreign("no credentials in the response");
@@ -51,6 +53,14 @@ record IdentityCenterSignIn(StsClients clients, SignInToken token, CredentialSou
                 issued.secretAccessKey(),
                 issued.sessionToken(),
                 Instant.ofEpochMilli(issued.expiration()));
+    }
+
+    /** The portal rejects a token with {@code UnauthorizedException}. Its other refusals are about the role. */
+    private String remedy(RollcallException refusal) {
+        return AwsErrors.code(refusal).equals("UnauthorizedException")
+                ? token.signInAgain()
+                : "check sso_role_name and sso_account_id, or ask an administrator to assign you the role "
+                        + Printable.quote(role.role()) + " in account " + Printable.quote(role.account());
     }
 
     private boolean expiresWithin(Duration time) {
@@ -75,7 +85,8 @@ record IdentityCenterSignIn(StsClients clients, SignInToken token, CredentialSou
                 oidc -> oidc.createToken(request -> request.grantType("refresh_token")
                         .clientId(token.text(fields, "clientId"))
                         .clientSecret(token.text(fields, "clientSecret"))
-                        .refreshToken(token.text(fields, "refreshToken"))));
+                        .refreshToken(token.text(fields, "refreshToken"))),
+                refusal -> token.signInAgain());
         if (fresh.accessToken() == null || fresh.expiresIn() == null) {
             throw AwsErrors.foreign("no token in the response");
         }

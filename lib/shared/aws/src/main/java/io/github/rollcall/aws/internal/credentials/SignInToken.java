@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -30,14 +31,12 @@ import software.amazon.awssdk.core.SdkClient;
 final class SignInToken {
     private final CredentialSource.SignIn source;
     private final JsonObject fields;
-    private final int length;
 
     SignInToken(CredentialSource.SignIn source) {
         this.source = source;
         try {
             byte[] content = TextFiles.readBytes(source.tokenFile(), TextFiles.DEFAULT_LIMIT);
             fields = ExpiringCredentials.object(TextFiles.decode(content));
-            length = content.length;
         } catch (NoSuchFileException e) {
             throw ended("you are not signed in", e);
         } catch (IOException e) {
@@ -66,9 +65,11 @@ final class SignInToken {
      * place to keep its owner and mode. Padding replaces truncation, so that a kill cannot leave the file empty.
      */
     void save() {
-        String json = fields.toString();
-        byte[] content = (json + " ".repeat(Math.max(0, length - json.length()))).getBytes(StandardCharsets.UTF_8);
+        byte[] json = fields.toString().getBytes(StandardCharsets.UTF_8);
         try (var out = Files.newOutputStream(source.tokenFile(), StandardOpenOption.WRITE)) {
+            // The size is read only now, because another program may have stored a longer token during the refresh.
+            byte[] content = Arrays.copyOf(json, Math.max(json.length, (int) Files.size(source.tokenFile())));
+            Arrays.fill(content, json.length, content.length, (byte) ' ');
             out.write(content);
         } catch (IOException e) {
             Log.of("credentials")
@@ -77,9 +78,17 @@ final class SignInToken {
         }
     }
 
-    /** Makes one unsigned call. A refusal names the command with which the user signs in again. */
+    /**
+     * Makes one unsigned call.
+     *
+     * @param remedy returns the advice for a refusal
+     */
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkClient, T> T call(
-            StsClients clients, B builder, Optional<String> region, Function<C, T> operation) {
+            StsClients clients,
+            B builder,
+            Optional<String> region,
+            Function<C, T> operation,
+            Function<RollcallException, String> remedy) {
         C client = clients.create(builder, region, AnonymousCredentialsProvider.create(), source::origin);
         try (client) {
             return AwsErrors.translate(() -> operation.apply(client));
@@ -87,17 +96,20 @@ final class SignInToken {
             if (e.isTransient() || AwsErrors.code(e).isEmpty()) {
                 throw RollcallException.withRemedy(e.exit(), problem(e.problem()), e.remedy(), e);
             }
-            throw ended(e.problem().replace("; the credentials came from " + source.origin(), ""), e);
+            String reason = e.problem().replace("; the credentials came from " + source.origin(), "");
+            throw RollcallException.withRemedy(ExitCode.REFUSED, problem(reason), remedy.apply(e), e);
         }
     }
 
     /** Returns the failure for a sign-in that can no longer be used. */
     RollcallException ended(String reason, @Nullable Throwable cause) {
+        return RollcallException.withRemedy(ExitCode.REFUSED, problem(reason), signInAgain(), cause);
+    }
+
+    /** Returns the advice to sign in again, with the command. */
+    String signInAgain() {
         String command = source.method() instanceof CredentialSource.SignIn.Console ? "aws login" : "aws sso login";
-        String name = source.profile();
-        String word = name.matches("[\\w@%+=:,./-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
-        return RollcallException.withRemedy(
-                ExitCode.REFUSED, problem(reason), "run: " + command + " --profile " + word, cause);
+        return "run: " + command + " --profile " + ShellWords.quote(source.profile());
     }
 
     private String problem(String reason) {
