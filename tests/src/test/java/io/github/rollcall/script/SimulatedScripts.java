@@ -99,7 +99,9 @@ final class SimulatedScripts implements AutoCloseable {
                 folder.resolve("keys"),
                 "{\"Version\": 1, \"AccessKeyId\": \"" + id + "\", \"SecretAccessKey\": \"test\"}");
         Path config = Files.writeString(folder.resolve("config"), "[default]\ncredential_process = cat " + keys + "\n");
+        // Without AWS_PROFILE, the key in the variables of this process would apply.
         connect(Map.of(
+                "AWS_PROFILE", "default",
                 "AWS_CONFIG_FILE", config.toString(),
                 "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
                 "AWS_EC2_METADATA_DISABLED", "true"));
