@@ -12,12 +12,12 @@ import io.github.rollcall.clustercron.internal.check.JobCommandCheck;
 import io.github.rollcall.clustercron.internal.check.TimeZoneCheck;
 import io.github.rollcall.clustercron.internal.election.CacheSettings;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
+import io.github.rollcall.clustercron.internal.run.DurationText;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
-import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
@@ -105,7 +105,7 @@ public final class CronCheck {
                     "--expect-every",
                     Finding.warning(
                             "the job runs at most once in " + length + ", so it is reported as overdue "
-                                    + Durations.format(every.interval()) + " after each run",
+                                    + DurationText.of(every.interval()) + " after each run",
                             "set --expect-every to more than --slot plus the job's duration"));
         }
     }

@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron;
 import io.github.rollcall.clustercron.internal.election.Fleet;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
 import io.github.rollcall.clustercron.internal.jobs.JobNames;
+import io.github.rollcall.clustercron.internal.run.DurationText;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
@@ -115,7 +116,7 @@ final class CronOptionRules {
         if (options.grace != null) {
             check(
                     options.grace.compareTo(options.slot.shortest()) < 0,
-                    "--grace is " + Durations.format(options.grace) + ": expected less than --slot, " + options.slot);
+                    "--grace is " + DurationText.of(options.grace) + ": expected less than --slot, " + options.slot);
         }
     }
 

@@ -42,7 +42,7 @@ public sealed interface SlotLength {
 
         @Override
         public String toString() {
-            return Durations.format(length);
+            return DurationText.of(length);
         }
     }
 
