@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess.Run;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** {@code --ping} against a server that records its requests. */
 class PingTest extends JobScene {
@@ -201,5 +203,38 @@ class PingTest extends JobScene {
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.err()).contains("--ping is not valid").doesNotContain(SECRET);
+    }
+
+    /** The timer of the guide for a nightly job starts it several times per slot. */
+    @Test
+    void ofSeveralStartsInASlotOnlyTheRunIsReportedAndRecorded() {
+        String store = "--store=s3://" + web + "/cron";
+        moto.client(S3Client.builder()).createBucket(r -> r.bucket(web));
+        String options = store + " --job report --slot 438000h --grace 1s --skip-exit-code 0 --ping " + url();
+        String script = AFTER_START + "exit 3";
+        try (AwsProxy down = AwsProxy.before(moto).unavailable(AwsProxy.ANY, AwsProxy.ALWAYS)) {
+            String[] inOutage = line(master, options, script);
+            inOutage[List.of(inOutage).indexOf("--endpoint-url") + 1] =
+                    down.url().toString();
+
+            assertThat(tool().args(inOutage).run().exit()).isEqualTo(69);
+            assertThat(job(options, script).run().exit()).isEqualTo(3);
+            for (String node : nodes) {
+                assertThat(tool().args(line(node, options, script)).run().exit())
+                        .isZero();
+            }
+            assertThat(tool().args(inOutage).run().exit()).isEqualTo(69);
+        }
+
+        assertThat(signals()).containsExactly("start", "3");
+        assertThat(control(
+                                "history",
+                                "report",
+                                store,
+                                "--endpoint-url",
+                                moto.url().toString())
+                        .out())
+                .hasLineCount(2)
+                .contains("failed");
     }
 }

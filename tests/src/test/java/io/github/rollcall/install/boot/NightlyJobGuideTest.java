@@ -49,7 +49,7 @@ class NightlyJobGuideTest extends GuideScene {
             assertThat(guest.sh("systemctl show --value -p TimersCalendar clustercron@report.timer")
                             .strip())
                     .hasLineCount(1)
-                    .contains("OnCalendar=*-*-* 02:30:00 UTC");
+                    .contains("OnCalendar=*-*-* 02..08:30:00 UTC");
         }
         Guest master = guests.get(0);
         Guest other = guests.get(1);
