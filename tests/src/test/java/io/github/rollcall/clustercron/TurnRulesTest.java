@@ -38,6 +38,9 @@ class TurnRulesTest {
     private static final InstanceIdentity SELF = new InstanceIdentity("i-2", "10.0.0.2", "us-east-1", null);
     private static final String STANDBY = "--job report --slot 1d --grace PT0.001S ";
 
+    /** This slot does not end during a test. */
+    private static final String ONCE = "--job report --slot 438000h ";
+
     private final Simulation clock = new Simulation();
     private final Shutdown shutdown = clock.shutdown();
     private String command = "";
@@ -205,5 +208,76 @@ class TurnRulesTest {
     })
     void theLogNamesTheResultOfTheElection(String response, String fact) {
         assertThat(InProcess.logOf(() -> service("", response).run())).contains(fact);
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            69 69 69 -+ | --grace PT1M                 | 0  | 0   | 60
+            69 69 +-    | --grace PT1M                 | 9  | 0   | 60
+            69          | --grace PT1M                 | 69 | 50  | 60
+            75          | --grace PT10M                | 75 | 590 | 600
+            69 77 -+    | --grace PT1M                 | 77 | 0   | 5
+            77 -+       | --grace PT1M                 | 77 | 0   | 0
+            78 -+       | --grace PT1M                 | 78 | 0   | 0
+            69 -+       | ''                           | 69 | 0   | 0
+            69 -+       | --grace PT1M --on-error skip | 9  | 0   | 0
+            69 77       | --grace PT1M --on-error run  | 0  | 0   | 0
+            """)
+    void anOutageOfAwsIsRetriedUntilTheGraceEnds(String responses, String options, int exit, long least, long most)
+            throws IOException {
+        try (MemoryEtcd server = new MemoryEtcd(() -> 0, () -> false)) {
+            etcd = () -> new EtcdOptions().connect(List.of(server.url()), Duration.ofMinutes(2));
+
+            assertThat(service(ONCE + options, responses).run()).isEqualTo(exit);
+            assertThat(clock.elapsed().toSeconds()).isBetween(least, most);
+        }
+    }
+
+    @ParameterizedTest(name = "{0} {1} for {2} s")
+    @CsvSource({
+        "-+ 77, --grace PT1M, 20, 0",
+        "-+, --grace PT15S, 30, 69",
+        "-+, --grace PT1M --on-error skip, 20, 9",
+        "-+, --grace PT2M, 70, 0",
+        "-+ +-, --grace PT2M, 70, 9"
+    })
+    void aMasterThatStaysInServiceOutlastsAnOutageOfTheStore(String responses, String options, int seconds, int exit)
+            throws IOException {
+        try (MemoryEtcd server = new MemoryEtcd(() -> 0, () -> clock.elapsed().toSeconds() < seconds)) {
+            etcd = () -> new EtcdOptions().connect(List.of(server.url()), Duration.ofMinutes(2));
+
+            assertThat(service(ONCE + options, responses).run()).isEqualTo(exit);
+        }
+    }
+
+    @Test
+    void aSignalEndsTheRetries() {
+        clock.after(Duration.ofSeconds(30), () -> shutdown.signalled("TERM", Log.of("test")));
+
+        assertThat(service(ONCE + "--grace PT1H --stop-exit-code 5", "69").run())
+                .isEqualTo(5);
+        assertThat(clock.elapsed()).isLessThan(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void anOutageOfTheMetadataServiceIsRetriedToo() {
+        identity = () -> {
+            if (clock.elapsed().toSeconds() < 20) {
+                throw new RollcallException(ExitCode.UNAVAILABLE, "no metadata");
+            }
+            return SELF;
+        };
+
+        assertThat(service(ONCE + "--grace PT1M", "+-").run()).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1d", "26h", "1h", "90m", "30s"})
+    void aMessageShowsALengthInItsLargestWholeUnit(String length) {
+        assertThatThrownBy(() -> service("--job a --grace P2D --slot " + length, "++"))
+                .hasMessage("--grace is 2d: expected less than --slot, " + length);
     }
 }

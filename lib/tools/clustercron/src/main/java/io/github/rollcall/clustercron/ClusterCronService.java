@@ -12,6 +12,7 @@ import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
 import io.github.rollcall.clustercron.internal.run.JobCommand;
+import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.NullMarked;
 public final class ClusterCronService {
     private static final int NOT_FOUND = 127;
 
+    /** A master that has waited longer than this for the store checks that it is still in service. */
+    private static final Duration ELECTION_VALID_FOR = Duration.ofMinutes(1);
+
     private final CronOptions options;
     private final CronJob job;
     private final String fleet;
@@ -55,6 +59,7 @@ public final class ClusterCronService {
     private final Instant start = time.instant();
 
     private final Optional<Slot> slot;
+    private final RetryWindow window;
     private final Shutdown shutdown;
     private final CommandRunner command;
     private final RunListener listener;
@@ -100,6 +105,9 @@ public final class ClusterCronService {
         fleet = options.fleet().toString();
         elector = new Elector(fleet, health, options.spread, shutdown);
         slot = job.slotAt(start);
+        window = options.grace != null && options.onError == OnError.fail
+                ? RetryWindow.open(start, options.grace, slot.orElseThrow(), shutdown)
+                : RetryWindow.closed(shutdown);
         listener = job.listener();
         command = new CommandRunner(job.commandSettings(), slot, shutdown, time);
     }
@@ -114,14 +122,36 @@ public final class ClusterCronService {
         try (listener) {
             InstanceIdentity self;
             try {
-                self = identity.get();
+                self = identify();
             } catch (RollcallException e) {
-                return onError(e, () -> runAsMaster("an unknown instance"));
+                return onError(e, () -> runAsMaster("an unknown instance", () -> true));
             }
-            return act(self, elector.elect(self, Elector.USUAL_RETRY));
+            return act(self, elect(self));
         } finally {
             command.awaitCleanUp();
         }
+    }
+
+    private InstanceIdentity identify() {
+        while (true) {
+            try {
+                return identity.get();
+            } catch (RollcallException e) {
+                if (!window.awaitRetry(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private ElectionResult elect(InstanceIdentity self) {
+        ElectionResult result = elector.elect(self, Elector.USUAL_RETRY);
+        while (result instanceof Undecided undecided
+                && !(result instanceof InDoubt doubt && mayStandBy(doubt))
+                && window.awaitRetry(undecided.failure())) {
+            result = elector.elect(self, Duration.ZERO);
+        }
+        return result;
     }
 
     private int act(InstanceIdentity self, ElectionResult result) {
@@ -130,7 +160,9 @@ public final class ClusterCronService {
         }
         if (result instanceof Elected elected) {
             report(self, elected.election());
-            return runAsMaster(self.id());
+            long validUntil = shutdown.nanoTime() + ELECTION_VALID_FOR.toNanos();
+            return runAsMaster(
+                    self.id(), () -> shutdown.nanoTime() - validUntil < 0 || isEligibleNow(self, elected.election()));
         }
         if (result instanceof NotElected lost) {
             MasterElection election = lost.election();
@@ -144,7 +176,7 @@ public final class ClusterCronService {
             report(self, doubt.election());
             return standBy(self, doubt.election());
         }
-        return onError(((Undecided) result).failure(), () -> runAsMaster(self.id()));
+        return onError(((Undecided) result).failure(), () -> runAsMaster(self.id(), () -> true));
     }
 
     /** Only the master's health is in doubt, so a node that is in service can take the slot after the grace period. */
@@ -184,10 +216,10 @@ public final class ClusterCronService {
         }
     }
 
-    private int runAsMaster(String instance) {
+    private int runAsMaster(String instance, BooleanSupplier isEligible) {
         warnAboutSlot();
         IntSupplier withoutStore = () -> exitCode(runCommand(() -> true));
-        Turn turn = options.grace == null ? Turn.NOW : Turn.NOW_WITH_GRACE;
+        Turn turn = options.grace == null ? Turn.NOW : Turn.nowWithGrace(isEligible);
         return options.usesStore() ? runWithStore(instance, turn, withoutStore) : withoutStore.getAsInt();
     }
 
@@ -205,7 +237,7 @@ public final class ClusterCronService {
 
     private int runWithStore(String instance, Turn turn, IntSupplier withoutStore) {
         try (storage) {
-            return new CoordinatedRun(storage.open(), job.plan(slot), instance, shutdown, time)
+            return new CoordinatedRun(storage.open(), job.plan(slot), instance, window, shutdown, time)
                     .run(turn, this::runCommand)
                     .map(this::exitCode)
                     .orElseGet(() -> shutdown.isRequested() ? stopped() : options.skipExitCode);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
+import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
@@ -46,6 +47,7 @@ class RunRulesTest {
             "Recorder.readStatus", Optional::empty));
     private Optional<Slot> plannedSlot = Optional.of(slot);
     private Turn turn = Turn.NOW;
+    private RetryWindow window = RetryWindow.closed(shutdown);
 
     @AfterEach
     void stop() {
@@ -73,7 +75,7 @@ class RunRulesTest {
     private Optional<RunResult> run(Function<BooleanSupplier, RunResult> command) {
         Recording recording = new Recording(new Expectation.Unchanged(), Optional.empty());
         JobPlan plan = new JobPlan("report", plannedSlot, true, recording, Optional.of("digest"));
-        return new CoordinatedRun(scripted(JobStore.class), plan, "i-1", shutdown, host).run(turn, mayRetry -> {
+        return new CoordinatedRun(scripted(JobStore.class), plan, "i-1", window, shutdown, host).run(turn, mayRetry -> {
             requests.add("command");
             return command.apply(mayRetry);
         });
@@ -198,7 +200,7 @@ class RunRulesTest {
 
     @Test
     void aClaimIsNotWatchedBeyondItsSlot() {
-        turn = Turn.NOW_WITH_GRACE;
+        turn = Turn.nowWithGrace(() -> true);
         responses.put("JobStore.holderOf", () -> Optional.of("i-2"));
         time.sleep(Duration.ofSeconds(3597));
 
@@ -209,7 +211,7 @@ class RunRulesTest {
     @ParameterizedTest(name = "grace {0}, held for {1} s")
     @CsvSource({"true, 1, true", "true, 3, false", "false, 1, false"})
     void withGraceAHeldLockIsTriedOnceMore(boolean hasGrace, int seconds, boolean runs) {
-        turn = hasGrace ? Turn.NOW_WITH_GRACE : Turn.NOW;
+        turn = hasGrace ? Turn.nowWithGrace(() -> true) : Turn.NOW;
         responses.put("Lock.acquire", () -> time.elapsed().toSeconds() >= seconds);
 
         assertThat(run().isPresent()).isEqualTo(runs);
@@ -284,5 +286,33 @@ class RunRulesTest {
         responses.put("Recorder.readStatus", () -> Optional.of(status));
         assertThat(run().isPresent()).isEqualTo(runs);
         assertThat(requests).contains("Claim.take").doesNotContain("Claim.release");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "JobStore.holderOf, 100",
+        "JobStore.isPaused, 100",
+        "Lock.acquire, 100",
+        "Claim.take, 100",
+        "Recorder.recordEnd, 8"
+    })
+    void theGraceProlongsOnlyTheRetriesBeforeTheCommand(String request, long seconds) {
+        window = RetryWindow.open(host.instant(), Duration.ofMinutes(2), slot, shutdown);
+        fail(request, ExitCode.UNAVAILABLE, 100);
+
+        assertThat(run()).isPresent();
+        assertThat(requests).containsOnlyOnce("command");
+        assertThat(time.elapsed().toSeconds()).isBetween(seconds, seconds + 1);
+    }
+
+    @Test
+    void aJobThatRunsEveryMinuteGivesUpBeforeItsNextStart() {
+        time.sleep(Duration.ofSeconds(3));
+        plannedSlot = Optional.of(Slot.at(host.instant(), "report", SlotLength.parse("1m"), ZoneOffset.UTC));
+        window = RetryWindow.open(host.instant(), Duration.ofSeconds(59), plannedSlot.get(), shutdown);
+        fail("JobStore.holderOf", ExitCode.UNAVAILABLE, 999);
+
+        assertThatThrownBy(this::run).hasMessageContaining("holderOf");
+        assertThat(time.elapsed().toSeconds()).isBetween(55L, 56L);
     }
 }

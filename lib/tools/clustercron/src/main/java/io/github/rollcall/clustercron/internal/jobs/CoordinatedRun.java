@@ -1,5 +1,6 @@
 package io.github.rollcall.clustercron.internal.jobs;
 
+import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
@@ -41,8 +42,10 @@ public final class CoordinatedRun {
         /** The turn of the master without {@code --grace}. */
         public static final Turn NOW = new Turn(Instant.EPOCH, () -> true, false);
 
-        /** The turn of the master with {@code --grace}. */
-        public static final Turn NOW_WITH_GRACE = new Turn(Instant.EPOCH, () -> true);
+        /** Returns the turn of the master with {@code --grace}. */
+        public static Turn nowWithGrace(BooleanSupplier isEligible) {
+            return new Turn(Instant.EPOCH, isEligible);
+        }
 
         /** Creates a turn with {@code --grace}. */
         public Turn(Instant opensAt, BooleanSupplier isEligible) {
@@ -69,6 +72,7 @@ public final class CoordinatedRun {
     private final RunIdentity identity;
     private final Optional<SlotClaim> claim;
     private final Optional<JobStore.Lock> lock;
+    private final RetryWindow window;
     private final Shutdown shutdown;
     private final Timeline timeline;
     private final Log log = Log.of("clustercron");
@@ -77,13 +81,20 @@ public final class CoordinatedRun {
     private Optional<RunReporter> reporter = Optional.empty();
 
     public CoordinatedRun(JobStore store, JobPlan plan, String instance, Shutdown shutdown, Timeline timeline) {
+        this(store, plan, instance, RetryWindow.closed(shutdown), shutdown, timeline);
+    }
+
+    /** Creates a run that retries the requests for its pause, lock and slot at least until the window ends. */
+    public CoordinatedRun(
+            JobStore store, JobPlan plan, String instance, RetryWindow window, Shutdown shutdown, Timeline timeline) {
+        this.window = window;
         this.timeline = timeline;
         this.store = store;
         this.plan = plan;
         this.shutdown = shutdown;
         RunIdentity run = RunIdentity.create(plan.job(), instance);
         identity = run;
-        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, shutdown, timeline));
+        claim = plan.slot().map(slot -> new SlotClaim(store, slot, run, window, shutdown, timeline));
         lock = plan.isExclusive() ? Optional.of(store.lock(run)) : Optional.empty();
     }
 
@@ -184,11 +195,11 @@ public final class CoordinatedRun {
         if (!claim.map(c -> c.isFreeUntil(turn.opensAt())).orElse(true)) {
             return Attempt.SLOT_IS_HELD;
         }
-        if (!turn.isEligible().getAsBoolean() || isPaused(retry())) {
+        if (!turn.isEligible().getAsBoolean() || isPaused(retryInWindow())) {
             return Attempt.NOT_ALLOWED;
         }
         pauseCheckedAt = timeline.nanoTime();
-        if (!lock.map(l -> retry().get(l::acquire)).orElse(true)) {
+        if (!lock.map(l -> retryInWindow().get(l::acquire)).orElse(true)) {
             return Attempt.LOCK_IS_HELD;
         }
         if (claim.map(SlotClaim::claim).orElse(true)) {
@@ -253,6 +264,10 @@ public final class CoordinatedRun {
     private void release(Retry retry) {
         claim.ifPresent(c -> runOrWarn(retry, "could not release the slot", c::releaseIfUnused));
         lock.ifPresent(l -> runOrWarn(retry, "could not release the lock, which will expire", l::release));
+    }
+
+    private Retry retryInWindow() {
+        return JobStore.retry(window.atLeast(JobStore.USUAL_RETRY), shutdown);
     }
 
     private Retry retry() {

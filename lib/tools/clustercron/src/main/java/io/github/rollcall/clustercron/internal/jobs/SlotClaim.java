@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron.internal.jobs;
 import static java.util.Collections.max;
 import static java.util.Collections.min;
 
+import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.tool.Log;
@@ -35,6 +36,7 @@ public final class SlotClaim {
     private final JobStore store;
     private final Slot slot;
     private final JobStore.Claim claim;
+    private final RetryWindow window;
     private final Shutdown shutdown;
     private final InstantSource clock;
     private final Log log = Log.of("clustercron");
@@ -44,6 +46,11 @@ public final class SlotClaim {
     private Optional<String> holder = Optional.empty();
 
     public SlotClaim(JobStore store, Slot slot, RunIdentity run, Shutdown shutdown, InstantSource clock) {
+        this(store, slot, run, RetryWindow.closed(shutdown), shutdown, clock);
+    }
+
+    SlotClaim(JobStore store, Slot slot, RunIdentity run, RetryWindow window, Shutdown shutdown, InstantSource clock) {
+        this.window = window;
         this.clock = clock;
         this.store = store;
         this.slot = slot;
@@ -55,7 +62,8 @@ public final class SlotClaim {
     public boolean isFreeUntil(Instant opensAt) {
         while (true) {
             Duration left = max(List.of(Duration.ZERO, Duration.between(clock.instant(), opensAt)));
-            holder = JobStore.retry(left.plus(JobStore.USUAL_RETRY), shutdown).get(() -> store.holderOf(slot));
+            holder = JobStore.retry(window.atLeast(left.plus(JobStore.USUAL_RETRY)), shutdown)
+                    .get(() -> store.holderOf(slot));
             if (holder.isPresent() || left.isZero()) {
                 return holder.isEmpty();
             }
@@ -117,7 +125,7 @@ public final class SlotClaim {
         Duration retryFor =
                 min(List.of(Duration.between(clock.instant(), slot.span().latestStart()), RETRY_CLAIM_FOR));
         isReleasable = true;
-        holder = JobStore.retry(retryFor, shutdown).get(claim::take);
+        holder = JobStore.retry(window.atLeast(retryFor), shutdown).get(claim::take);
         return holder.isEmpty();
     }
 
