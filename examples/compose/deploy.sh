@@ -10,6 +10,9 @@
 #   JOIN_SECONDS   how long the load balancer needs to send traffic to a new target (default: 60)
 #   DRAIN_SECONDS  how long requests still arrive after a target is deregistered (default: 30)
 #
+# If root runs the script on a host with the lbmanager unit, the old replicas stay until AWS shows a new replica in service.
+# If that takes 5 minutes longer than JOIN_SECONDS, the script rolls back and exits with 75.
+#
 # During a deployment, the labels of the empty volume PROJECT_SERVICE_deploying record the original number of replicas.
 # If that volume is pruned and the deployment is then interrupted, the next run keeps the increased number.
 
@@ -103,6 +106,151 @@ roll_back() {
 
 require_new_replicas() {
   all_serve $new || roll_back "the new replicas are not healthy"
+}
+
+# Prints the load balancers in which the new replicas are new members. A classic load balancer has the whole host as its
+# member, and so does a domain name if the replicas publish a port.
+announced_targets() {
+  for container in $new; do sample=$container; done
+  labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$sample") || exit
+  ports=$(docker port "$sample") || exit
+  types=alb
+  [ -n "$ports" ] || types='alb|route53/[^/]+'
+  printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce=' | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" |
+    sed -E 's,\.?/[a-z]+$,,' | sort -u | xargs
+}
+
+# Prints the member names that containers can have: HOST:PORT for a published port, and otherwise their own addresses.
+member_names() {
+  for container; do
+    ports=$(docker port "$container") || exit
+    for port in $(echo "$ports" | sed 's/.*://'); do
+      for host in $instance $(hostname -I 2>/dev/null); do echo "$host:$port"; done
+    done
+    [ -n "$ports" ] ||
+      docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.GlobalIPv6Address}} {{end}}' "$container" || exit
+  done
+}
+
+unit_has() {
+  printf '%s\n' "$unit" | grep -Eqx "$1"
+}
+
+# Runs a command with the variables of the lbmanager unit. Only systemd reads the unit's files, because they are not shell.
+in_unit() {
+  properties=
+  while IFS= read -r property; do
+    case $property in
+      Environment=?*) ;;
+      EnvironmentFiles=?*) property=${property% (*} && property=EnvironmentFile=-${property#*=} ;;
+      User=?* | Group=?* | SupplementaryGroups=?*) unit_has DynamicUser=no || continue ;;
+      *) continue ;;
+    esac
+    properties=$(printf '%s\n' "$properties" "--property=$property")
+  done <<END
+$unit
+END
+  (set -f && IFS=$newline && exec systemd-run --quiet --wait --pipe --collect --no-ask-password $properties -- "$@") </dev/null 9<&-
+}
+
+# Sets program to the unit's lbmanager, and options to those of its options that select etcd, the keys and the account.
+# It fails if this host does not use the unit, or if this user may not start a unit.
+find_lbmanager() {
+  unit=$(systemctl show lbmanager.service 2>/dev/null) || return
+  unit_has 'ActiveState=activ(e|ating)|UnitFileState=enabled' || return
+  words=$(printf '%s\n' "$unit" | sed -n 's/^ExecStart=.* argv\[\]=\(.*\) ; ignore_errors=.*/\1/p')
+  program=${words%% *}
+  [ "${program##*/}" = lbmanager ] || return
+  words=$(set -f && in_unit printf '%s\n' $words 2>/dev/null) || return
+  options=$(printf '%s\n' "$words" | awk '
+    is_value { print; is_value = 0; next }
+    /^--(config-path|endpoints|etcd-host|cacert|cert|key|user|profile|region|endpoint-url|aws-[a-z]+|instance-id)(=|$)/ {
+      print
+      is_value = !/=/
+    }')
+}
+
+run_lbmanager() (
+  set -f
+  IFS=$newline
+  in_unit timeout 300 "$program" "$@" $options
+)
+
+# Reads the table of lbmanager status, and prints which replicas are in service: new, old, none or unknown.
+# If there are several targets, the result is that of the target that is least ready.
+replicas_in_service() {
+  OLD=$old_members NEW=$new_members awk -v targets="$targets" '
+    BEGIN {
+      split(ENVIRON["OLD"], names); for (i in names) age[names[i]] = "old"
+      split(ENVIRON["NEW"], names); for (i in names) age[names[i]] = "new"
+    }
+    /^LOAD BALANCER / { has_table = 1 }
+    {
+      target = tolower($1)
+      member = $3
+      gsub(/\[|\]/, "", member)
+      if (!(member in age) && target ~ /^alb/) sub(/:[0-9]+$/, "", member)
+      if (member == "-" && $6 != "empty") seen[target, "unknown"] = 1
+      if (!(member in age)) next
+      if ($6 " " $7 == "in service") seen[target, age[member]] = 1
+      if ($6 == "unknown" || ($5 == "yes" && $6 == "-")) seen[target, "unknown"] = 1
+    }
+    END {
+      split(tolower(targets), names)
+      for (i in names) {
+        if (seen[names[i], "new"]) continue
+        if (seen[names[i], "old"]) old = 1
+        else if (seen[names[i], "unknown"] || !has_table) unknown = 1
+        else none = 1
+      }
+      print (old ? "old" : unknown ? "unknown" : none ? "none" : "new")
+    }'
+}
+
+not_verified() {
+  say "warning: the traffic to the new replicas was not verified: $1"
+}
+
+# Ends a deployment whose new replicas AWS has not confirmed.
+give_up() {
+  printf '%s\n' "$report" >&2
+  problem="AWS shows no new replica in service in $targets after 5 more minutes"
+  find_serving $old
+  [ -n "$serving" ] || fail "$problem; all replicas were kept, because no old replica is healthy; $unfinished" 75
+  # The new replicas may get requests although AWS does not show it.
+  for container in $new; do docker exec "$container" touch /dev/shm/draining || true; done
+  pause "$drain"
+  roll_back "$problem" 75
+}
+
+# While AWS fails, the old replicas may be the only ones that can get requests for hours.
+await_traffic() {
+  targets=$(announced_targets)
+  [ -n "$targets" ] || return 0
+  find_lbmanager || { not_verified "that needs root, and the lbmanager unit on this host" && return; }
+  deadline=$(($(date +%s) + 300))
+  instance=
+  is_waiting=
+  while :; do
+    # The dry run prints a key that ends with the ID of this instance.
+    [ -n "$instance" ] ||
+      instance=$(run_lbmanager announce --dry-run elb/us-east-1/any/multiple 2>/dev/null | sed -n 's,^would put .*/,,p')
+    old_members=$(member_names $old)
+    new_members=$(member_names $new)
+    code=0
+    report=$(run_lbmanager status 2>&1) || code=$?
+    require_new_replicas
+    case $(printf '%s\n' "$report" | replicas_in_service):$code in
+      new:*) return 0 ;;
+      none:*) not_verified "AWS shows no old replica of ${instance:-this unidentified host} in service either" && return ;;
+      old:* | *:0 | *:65 | *:69 | *:75 | *:124) ;;
+      *) [ -n "$is_waiting" ] || { not_verified "lbmanager status exited with $code: $report" && return; } ;;
+    esac
+    [ "$(date +%s)" -lt "$deadline" ] || give_up
+    [ -n "$is_waiting" ] || say "waiting up to 5 minutes until AWS shows a new replica in service in $targets"
+    is_waiting=yes
+    pause 10
+  done
 }
 
 # Even with --no-recreate, Compose stops every replica to recreate a network that has changed.
@@ -284,6 +432,8 @@ case $join$drain in
   *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
 esac
 
+newline='
+'
 refusals=docs/etcd-presence-reference.md#if-a-deployment-is-refused
 unfinished="the deployment is unfinished: docker compose ps shows which replicas are unhealthy; run deploy.sh $service again"
 sleeper=
@@ -370,6 +520,7 @@ for container in $old; do docker exec "$container" rm -f "$probe" >/dev/null 2>&
 require_new_replicas
 pause "$join"
 require_new_replicas
+await_traffic
 
 # etcd-presence withdraws a replica when it turns unhealthy. The replica keeps serving the requests that still arrive.
 # A replica that crashes loses its marker, so the marker is set in every round. A replica that is down needs none.

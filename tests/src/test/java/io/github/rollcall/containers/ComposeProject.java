@@ -29,6 +29,9 @@ final class ComposeProject {
         folder = Files.createDirectories(parent.resolve(name));
         Path plugins = Files.createDirectories(folder.resolve("config/cli-plugins"));
         Files.createSymbolicLink(plugins.resolve("docker-compose"), program().orElseThrow());
+        // deploy.sh must not find an lbmanager unit of this machine.
+        Files.createSymbolicLink(
+                Files.createDirectories(folder.resolve("bin")).resolve("systemctl"), Path.of("/bin/false"));
         override("");
     }
 
@@ -94,7 +97,7 @@ final class ComposeProject {
     }
 
     private ToolRunner inProject(ToolRunner command) {
-        return command.env("PATH", DockerServer.path())
+        return command.env("PATH", folder.resolve("bin") + ":" + DockerServer.path())
                 .env("DOCKER_HOST", docker.host())
                 .env("DOCKER_CONFIG", folder.resolve("config").toString())
                 .env("COMPOSE_FILE", EXAMPLE.resolve("compose.yaml") + ":" + folder.resolve("override.yaml"))

@@ -122,7 +122,11 @@ class DeployInterruptionTest {
     }
 
     private Path world(int step) throws IOException {
-        Path world = Files.createDirectory(folder.resolve("step" + step));
+        return fill(Files.createDirectory(folder.resolve("step" + step)));
+    }
+
+    /** Puts the stand-in for Docker and two healthy replicas into a folder. */
+    static Path fill(Path world) throws IOException {
         Path standIn = ToolRunner.root().resolve("tests/src/test/resources/compose/docker");
         Files.createSymbolicLink(world.resolve("docker"), standIn);
         Files.createSymbolicLink(world.resolve("sleep"), standIn);
@@ -133,7 +137,7 @@ class DeployInterruptionTest {
         return world;
     }
 
-    private static ToolRunner deploy(Path world) {
+    static ToolRunner deploy(Path world) {
         return deploy(world, ToolRunner.root().resolve(SCRIPT));
     }
 
@@ -144,7 +148,7 @@ class DeployInterruptionTest {
                 .env("TMPDIR", world.toString());
     }
 
-    private static Map<String, String> containers(Path world) throws IOException {
+    static Map<String, String> containers(Path world) throws IOException {
         Map<String, String> states = new TreeMap<>();
         try (Stream<Path> files = Files.list(world)) {
             for (Path file : files.filter(one -> one.getFileName().toString().matches("c\\d+"))

@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Servers;
 import java.nio.file.Files;
@@ -53,10 +54,23 @@ class ComposeGuideTest extends GuideScene {
         awaitMembers(host, 2);
 
         List<String> old = fleet.balancer().registered();
-        guide.run(host, "deploy.sh");
+        assertThat(guide.run(host, "deploy.sh")).doesNotContain("not verified");
         assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
         assertThat(statuses).containsOnly(200);
         guide.assertFollowed();
+
+        // While AWS is down, a deployment is rolled back. The script's clock runs 100 times as fast.
+        aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
+        String replicas = host.sh("docker ps --quiet");
+        var run = host.run(
+                """
+                mkdir /fast; echo 'echo $(/bin/date +%s)00' > /fast/date; chmod +x /fast/date
+                PATH=/fast:$PATH JOIN_SECONDS=1 DRAIN_SECONDS=1 sh deploy.sh api
+                """);
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(host.sh("docker ps --quiet")).isEqualTo(replicas);
+        assertThat(statuses).containsOnly(200);
     }
 
     private void awaitMembers(Guest host, int count) {
