@@ -118,7 +118,14 @@ class DnsReconcilerTest {
     private Optional<Duration> reconcile() {
         Planner planner = new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), requiredTtl);
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
-                keys, planner, () -> hold, store, id -> zone, new ChangeHistory(), () -> elapsed.toNanos());
+                keys,
+                any -> Set.of(),
+                planner,
+                () -> hold,
+                store,
+                id -> zone,
+                new ChangeHistory(),
+                () -> elapsed.toNanos());
         for (int i = 0; i < 20; i++) {
             Optional<Duration> delay = reconciler.reconcile(state);
             if (!delay.equals(Optional.of(Duration.ZERO))) {

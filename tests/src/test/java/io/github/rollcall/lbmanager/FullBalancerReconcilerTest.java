@@ -1,6 +1,7 @@
 package io.github.rollcall.lbmanager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +81,14 @@ class FullBalancerReconcilerTest {
         Planner planner = new Planner(
                 new ChangeRules(ChangeRules.Policy.SYNC, 0, "100%", switchTimeout, false), Optional.empty());
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
-                keys, planner, () -> hold, store, id -> aws, new ChangeHistory(), () -> elapsed.toNanos());
+                keys,
+                any -> Set.of(),
+                planner,
+                () -> hold,
+                store,
+                id -> aws,
+                new ChangeHistory(),
+                () -> elapsed.toNanos());
         for (int step = 0; step < 500; step++) {
             Optional<Duration> next = reconciler.reconcile(state).map(elapsed::plus);
             if (next.isEmpty() || next.get().compareTo(end) > 0) {
@@ -127,7 +136,8 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void theWaitEndsAfterFiveMinutes() {
+    void theWaitForUnhealthyMembersEndsAfterFiveMinutes() {
+        aws.otherwise = MemberHealth.State.OUT_OF_SERVICE;
         put("multiple", NEW);
 
         assertThat(after(299)).isEqualTo("i-3 i-4 new new");
@@ -153,6 +163,7 @@ class FullBalancerReconcilerTest {
 
     @Test
     void aNewLeaderWaitsToo() {
+        aws.otherwise = MemberHealth.State.OUT_OF_SERVICE;
         put("multiple", NEW);
         after(60);
 
@@ -193,13 +204,17 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void throttlingNeitherEndsNorProlongsTheWait() {
+    void throttlingDoesNotEndTheWait() {
         put("multiple", NEW);
         after(60);
 
         healthFailure = Optional.of(new RollcallException(ExitCode.TEMPORARY, "throttled"));
 
-        assertThat(after(239)).isEqualTo("i-3 i-4 new new");
+        assertThat(after(600)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isTrue();
+
+        healthFailure = Optional.empty();
+        aws.inService.addAll(ids(NEW));
         assertThat(after(16)).isEqualTo("new new new new");
     }
 
@@ -241,5 +256,27 @@ class FullBalancerReconcilerTest {
 
         assertThat(after(0)).isEqualTo("new new new new");
         assertThat(healthReads).isZero();
+    }
+
+    @Test
+    void theLastOldMembersOutlastStalledRegistrations() {
+        put("multiple", NEW);
+
+        assertThat(after(3600)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isTrue();
+        assertThat(state.snapshot().failure().map(RollcallException::exit)).contains(ExitCode.TEMPORARY);
+
+        aws.inService.addAll(ids(NEW));
+        assertThat(after(0)).isEqualTo("new new new new");
+        assertThat(state.snapshot().failure()).isEmpty();
+    }
+
+    @Test
+    void noRoomIsMadeWhileAwsFailsToReportTheHealth() {
+        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
+        put("multiple", NEW);
+
+        assertThatThrownBy(() -> after(0)).hasMessage("AWS is down");
+        assertThat(aws.changes).noneMatch(change -> change.startsWith("-"));
     }
 }

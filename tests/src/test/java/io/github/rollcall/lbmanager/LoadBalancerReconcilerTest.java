@@ -192,7 +192,8 @@ class LoadBalancerReconcilerTest {
     private LoadBalancerReconciler reconciler() {
         Planner planner =
                 new Planner(new ChangeRules(policy, minMembers, "100%", switchTimeout, false), Optional.empty());
-        return new LoadBalancerReconciler(keys, planner, () -> restored, store, id -> aws, history, time::nanoTime);
+        return new LoadBalancerReconciler(
+                keys, any -> Set.of(), planner, () -> restored, store, id -> aws, history, time::nanoTime);
     }
 
     /** A loop that has registered these. */

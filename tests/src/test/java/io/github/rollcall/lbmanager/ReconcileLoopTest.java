@@ -45,7 +45,8 @@ class ReconcileLoopTest {
     // No test makes a change that is recorded in etcd, so there is no store.
     private final ReconcileLoop loop = new ReconcileLoop(
             keys,
-            new LoadBalancerReconciler(keys, planner, () -> "suspended", null, id -> aws, history, time::nanoTime),
+            new LoadBalancerReconciler(
+                    keys, any -> Set.of(), planner, () -> "suspended", null, id -> aws, history, time::nanoTime),
             id -> aws,
             history,
             1,

@@ -61,6 +61,7 @@ final class Campaign implements AutoCloseable {
     private final List<Replica> replicas = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private int removals;
+    private boolean isInOutage;
 
     /** Creates load balancers of each of the three types. A domain name gets at most 400 members. */
     Campaign(long seed, int perType, int members, Defect defect) {
@@ -127,6 +128,9 @@ final class Campaign implements AutoCloseable {
             for (String member : lastSeen.getOrDefault(subject.id(), Set.of())) {
                 if (!now.contains(member)) {
                     removals++;
+                    if (isInOutage && member.equals(subject.candidates().get(0))) {
+                        violations.add(subject.folder() + member + " was deregistered although it kept serving");
+                    }
                     SimulatedEtcd.Entry key = etcd.keys.get(subject.folder() + member);
                     if (key != null && time.elapsed().minus(key.createdAt()).compareTo(IN_FLIGHT) > 0) {
                         violations.add(subject.folder() + member + " was deregistered; its key exists since "
@@ -203,6 +207,46 @@ final class Campaign implements AutoCloseable {
             }
             time.sleep(Duration.ofMillis(random.nextInt(random.nextInt(8) == 0 ? 30_000 : 2_500)));
         }
+    }
+
+    /**
+     * Lets AWS fail for up to half an hour. Meanwhile lbmanager restarts, all hosts lose their route to etcd, and members come and
+     * go. The first member of each load balancer keeps running, so it must stay registered.
+     */
+    void outage() {
+        isInOutage = true;
+        Duration length = Duration.ofSeconds(120 + random.nextInt(1_680));
+        Duration end = time.elapsed().plus(length);
+        List<Consumer<Duration>> faults = List.of(
+                aws::down, span -> aws.slow(Duration.ofMillis(3_500), span), aws::stallRegistrations, aws::staleReads);
+        // With --policy owned, a stale read can end the ownership of a member. The reference states this limit.
+        int kinds = policy == ChangeRules.Policy.OWNED ? faults.size() - 1 : faults.size();
+        faults.get(random.nextInt(kinds)).accept(length);
+        faults.get(random.nextInt(kinds)).accept(length.dividedBy(2));
+        while (time.elapsed().compareTo(end) < 0) {
+            switch (random.nextInt(8)) {
+                case 0 -> replace(etcd.leader().filter(replicas::contains).orElse(replicas.get(0)), Replica::kill);
+                case 1 -> List.copyOf(replicas).forEach(replica -> replace(replica, Replica::stop));
+                case 2 -> loseTheRouteToEtcd();
+                default -> {
+                    Subject subject = subjects.get(random.nextInt(subjects.size()));
+                    Consumer<String> change = random.nextBoolean() ? etcd::put : etcd::delete;
+                    change.accept(subject.folder()
+                            + subject.candidates()
+                                    .get(1 + random.nextInt(subject.candidates().size() - 1)));
+                }
+            }
+            time.sleep(Duration.ofSeconds(1 + random.nextInt(60)));
+        }
+    }
+
+    /** All leases expire in a gap of 80 seconds. Each key returns within 15 seconds after it. */
+    private void loseTheRouteToEtcd() {
+        List<String> keys = List.copyOf(etcd.keys.keySet());
+        replicas.forEach(replica -> replica.partition(Duration.ofSeconds(80)));
+        time.after(Duration.ofSeconds(60), this::withdrawAll);
+        keys.forEach(key -> time.after(Duration.ofMillis(80_000 + random.nextInt(15_000)), () -> etcd.put(key)));
+        time.sleep(Duration.ofSeconds(100));
     }
 
     private void changeKeys() {

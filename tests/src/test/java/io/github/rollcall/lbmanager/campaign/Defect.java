@@ -7,5 +7,8 @@ enum Defect {
     /** Before a removal, lbmanager gets the keys as its watch last saw them instead of the current keys. */
     TRUSTS_ITS_WATCH,
     /** lbmanager's clock runs so fast that it does not wait until AWS's reads show the latest change. */
-    TRUSTS_LAGGING_READS
+    TRUSTS_LAGGING_READS,
+
+    /** lbmanager does not learn that its watch was interrupted. */
+    IGNORES_GAPS
 }

@@ -65,6 +65,27 @@ class LbManagerCampaignTest {
     }
 
     @Test
+    void anOutageOfAwsCostsNoServingMemberAndHealsByItself() {
+        seeds(Tier.size(8, 200)).forEach(seed -> run(seed, 1, 3, LbManagerCampaignTest::outages));
+    }
+
+    @Test
+    void theOutagesFindAManagerThatDoesNotWaitForExpiredKeys() {
+        assertThatThrownBy(() -> LongStream.range(0, 8)
+                        .forEach(seed -> run(seed, 1, 3, Defect.IGNORES_GAPS, LbManagerCampaignTest::outages)))
+                .hasMessageContaining("although it kept serving");
+    }
+
+    private static void outages(Campaign campaign) {
+        campaign.announceAll();
+        campaign.recover();
+        for (int i = 0; i < 2; i++) {
+            campaign.outage();
+            campaign.recover();
+        }
+    }
+
+    @Test
     void aRecordWhoseCreationWasNotConfirmedIsDeleted() {
         run(0, 1, 2, campaign -> {
             campaign.recover();

@@ -2,6 +2,9 @@ package io.github.rollcall.lbmanager.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcd.KeyRevisions;
+import io.github.rollcall.etcd.internal.ReportedKeys;
+import io.github.rollcall.etcd.internal.WatchGap;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.lbmanager.ChangeRules;
@@ -10,6 +13,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerApi;
 import io.github.rollcall.lbmanager.api.LoadBalancerApis;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
+import io.github.rollcall.lbmanager.internal.keys.VanishedKeys;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerReconciler;
 import io.github.rollcall.lbmanager.internal.reconcile.ManagerRecords;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
@@ -27,7 +31,6 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,11 +57,13 @@ final class Replica implements ReconcileQueue.Scheduler {
     private final Defect defect;
     private final Consumer<LoadBalancerId> checkRules;
     private final KeyIndex keys = new KeyIndex(SimulatedEtcd.PATH);
+    private final VanishedKeys vanished = new VanishedKeys(keys, this::nanoTime);
     private final ReconcileLoop loop;
     private final Activation activation;
     private int eventsSeen;
     private long clockReadings;
     private boolean leads;
+    private WatchGap gap = WatchGap.NONE;
     private Duration leaseEnd = Duration.ZERO;
     private Duration reachableAt = Duration.ZERO;
     private Duration watchesAt = Duration.ZERO;
@@ -81,8 +86,8 @@ final class Replica implements ReconcileQueue.Scheduler {
                 id -> RemoteApi.of(real.of(id), this::latency, this::requireLeader);
         ChangeHistory history = new ChangeHistory();
         Planner planner = new Planner(new ChangeRules(policy, 0, "100%", null, false), Optional.empty());
-        LoadBalancerReconciler reconciler =
-                new LoadBalancerReconciler(keys, planner, () -> null, new Records(), apis, history, time::nanoTime);
+        LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
+                keys, vanished::awaitedIn, planner, () -> null, new Records(), apis, history, time::nanoTime);
         InstantSource clock = defect == Defect.TRUSTS_LAGGING_READS
                 ? () -> host.instant().plus(Duration.ofMinutes(++clockReadings))
                 : host;
@@ -119,6 +124,7 @@ final class Replica implements ReconcileQueue.Scheduler {
     void partition(Duration length) {
         reachableAt = time.elapsed().plus(length);
         watchesAt = reachableAt.plusMillis(time.random().nextInt(20_000));
+        gap = defect == Defect.IGNORES_GAPS ? WatchGap.NONE : new WatchGap(watchesAt.minus(time.elapsed()), false);
     }
 
     /** Delays the events of the watch. Other requests still work. */
@@ -156,12 +162,15 @@ final class Replica implements ReconcileQueue.Scheduler {
 
     private void watch() {
         if (hasCome(watchesAt) && eventsSeen < etcd.history.size()) {
-            Map<String, Long> changes = new LinkedHashMap<>();
+            KeyRevisions changes = new KeyRevisions();
             etcd.history
                     .subList(eventsSeen, etcd.history.size())
                     .forEach(event -> changes.put(SimulatedEtcd.PATH + "/" + event.key(), event.revision()));
             eventsSeen = etcd.history.size();
-            loop.keysChanged(keys.apply(changes));
+            loop.keysChanged(vanished.apply(new ReportedKeys(changes, gap)));
+        }
+        if (hasCome(watchesAt)) {
+            gap = WatchGap.NONE;
         }
     }
 

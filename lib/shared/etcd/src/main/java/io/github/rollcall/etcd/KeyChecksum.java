@@ -14,9 +14,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param etcd the cluster and the revision at which the keys were read
  * @param sum the sum of {@link #hash} over all keys
+ * @param term the Raft term of the response
  */
 @NullMarked
-record KeyChecksum(EtcdState etcd, long sum) {
+record KeyChecksum(EtcdState etcd, long sum, long term) {
     private static final int PAGE = 25_000;
     /** etcd scans all remaining keys for every page, so a large range gets larger pages instead of more pages. */
     private static final int PAGES = 10;
@@ -43,7 +44,7 @@ record KeyChecksum(EtcdState etcd, long sum) {
             sum += page.keys().value;
         }
         String cluster = Long.toUnsignedString(header.getClusterId());
-        return new KeyChecksum(new EtcdState(cluster, header.getRevision(), Instant.now()), sum);
+        return new KeyChecksum(new EtcdState(cluster, header.getRevision(), Instant.now()), sum, header.getRaftTerm());
     }
 
     /** Returns the hash of a key whose characters are its bytes. */

@@ -12,6 +12,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.github.rollcall.etcd.internal.ReportedKeys;
+import io.github.rollcall.etcd.internal.WatchGap;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -27,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +80,9 @@ public final class PrefixWatcher {
         READ_AGAIN
     }
 
+    /** The first failure since the last successful read, with the Raft term of the last response before it. */
+    private record Interruption(long nanoTime, long term) {}
+
     private final EtcdConnection etcd;
     private final ByteSequence prefix;
     /** The first key after the range. */
@@ -92,6 +97,11 @@ public final class PrefixWatcher {
     private KeyRevisions known = new KeyRevisions();
     /** The checksum of {@link #known}. */
     private long checksum;
+
+    /** The Raft term of the last read or check. */
+    private long term;
+
+    private Optional<Interruption> interruption = Optional.empty();
     /** The revision up to which the listener knows everything, or 0 if it knows nothing of this cluster. */
     private volatile long reported;
 
@@ -141,6 +151,8 @@ public final class PrefixWatcher {
                     } while (next == Next.WATCH_AGAIN);
                 } catch (RollcallException f) {
                     if (!Thread.currentThread().isInterrupted()) {
+                        interruption =
+                                interruption.or(() -> Optional.of(new Interruption(etcd.timeline.nanoTime(), term)));
                         outage.failed(f);
                     }
                     Thread.sleep(RetryPolicies.SERVICE.delay(outage.failures()).toMillis());
@@ -199,9 +211,13 @@ public final class PrefixWatcher {
             reset("etcd was restored from a backup: key revisions decreased");
         }
         if (!changes.isEmpty() || reported == 0) {
+            WatchGap gap = interruption
+                    .map(start -> new WatchGap(etcd.timeline.since(start.nanoTime()), start.term() != term))
+                    .orElse(WatchGap.NONE);
             // If the listener fails, the changes remain unknown and are reported again.
-            changed.accept(new ReportedKeys(changes));
+            changed.accept(new ReportedKeys(changes, gap));
         }
+        interruption = Optional.empty();
         known = current;
         checksum = 0;
         current.forEach((key, modified) -> checksum += KeyChecksum.hash(key, modified));
@@ -254,6 +270,7 @@ public final class PrefixWatcher {
     /** Records who responded, and returns true if the cluster was replaced or restored. */
     private boolean detectReset(ResponseHeader header) {
         EtcdState before = state;
+        term = header.getRaftTerm();
         lastContact = Instant.now();
         state = new EtcdState(Long.toUnsignedString(header.getClusterId()), header.getRevision(), lastContact);
         String reason = state.resetSince(before);
@@ -406,6 +423,7 @@ public final class PrefixWatcher {
         if (found.etcd().resetSince(check.before()) != null || own == null || own.getValue() != found.sum()) {
             return false;
         }
+        term = found.term();
         lastContact = found.etcd().at();
         state = new EtcdState(state.cluster(), Math.max(state.revision(), revision), lastContact);
         caughtUpTo(Math.max(reported, revision));

@@ -8,6 +8,7 @@ import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.lbmanager.internal.keys.SimilarPathWarner;
 import io.github.rollcall.lbmanager.internal.keys.V2Hint;
+import io.github.rollcall.lbmanager.internal.keys.VanishedKeys;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerReconciler;
 import io.github.rollcall.lbmanager.internal.reconcile.LoadBalancerSnapshot;
 import io.github.rollcall.lbmanager.internal.reconcile.Planner;
@@ -64,6 +65,7 @@ public final class ManagerService implements Monitored {
     private final Shutdown shutdown;
     private final Threads threads;
     private final KeyIndex desired;
+    private final VanishedKeys vanished;
     private final PrefixWatcher watcher;
     private final SimilarPathWarner similarPaths;
     private final Leadership leadership;
@@ -98,6 +100,7 @@ public final class ManagerService implements Monitored {
         resync = how.timing.resync;
         threads = new Threads(shutdown::fail);
         desired = new KeyIndex(configPath);
+        vanished = new VanishedKeys(desired, threads::nanoTime);
         similarPaths = new SimilarPathWarner(etcd, configPath);
         watcher = new PrefixWatcher(etcd, configPath + "/", resync, this::keysChanged, this::etcdReset);
         leadership = how.ha()
@@ -111,7 +114,7 @@ public final class ManagerService implements Monitored {
         LoadBalancerApis apis = new LoadBalancerApis(aws, balancers.rate, leadership::require, how.dnsTtl());
         ChangeHistory history = new ChangeHistory();
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
-                desired, planner, this::holdReason, store, apis::of, history, threads::nanoTime);
+                desired, vanished::awaitedIn, planner, this::holdReason, store, apis::of, history, threads::nanoTime);
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
         activation = new Activation(loop, watcher::catchUp, this::loadRecords, this::activated, threads);
         stepDown = new StepDownPolicy(resync);
@@ -201,7 +204,7 @@ public final class ManagerService implements Monitored {
 
     private void keysChanged(Map<String, Long> revisions) {
         if (keysLoaded.isDone()) {
-            loop.keysChanged(desired.apply(revisions));
+            loop.keysChanged(vanished.apply(revisions));
             lostKeys.keysChanged();
             return;
         }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -65,6 +66,15 @@ public final class KeyIndex {
         });
         malformed.logNewKeys();
         return touched;
+    }
+
+    /** Parses a whole key of etcd. The result is empty if the key is malformed. */
+    Optional<MemberKey> parse(String etcdKey) {
+        try {
+            return Optional.of(MemberKey.parse(etcdKey.substring(prefix.length())));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     private void update(LoadBalancerId id, String text, String name, long revision) {

@@ -57,6 +57,7 @@ public final class LoadBalancerReconciler {
     private static final Duration LONGEST_HEALTH_POLL = Duration.ofSeconds(15);
 
     private final KeyIndex keys;
+    private final Function<LoadBalancerId, Set<Member>> awaited;
     private final Planner planner;
     private final Supplier<@Nullable String> hold;
     private final ManagerRecords store;
@@ -68,10 +69,12 @@ public final class LoadBalancerReconciler {
     /**
      * Creates a reconciler.
      *
+     * @param awaited returns the members that stay for now, because their keys may return
      * @param hold returns the reason why removals are suspended in all load balancers, or null
      */
     public LoadBalancerReconciler(
             KeyIndex keys,
+            Function<LoadBalancerId, Set<Member>> awaited,
             Planner planner,
             Supplier<@Nullable String> hold,
             ManagerRecords store,
@@ -79,6 +82,7 @@ public final class LoadBalancerReconciler {
             ChangeHistory history,
             LongSupplier nanoTime) {
         this.keys = keys;
+        this.awaited = awaited;
         this.planner = planner;
         this.hold = hold;
         this.store = store;
@@ -216,12 +220,21 @@ public final class LoadBalancerReconciler {
             RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
             Optional<Duration> nextPoll = Optional.of(healthPollAfter(
                     Duration.ofNanos(now - before.roomWaitSince().orElse(now))));
-            Optional<Set<Member>> health = readInService();
+            Optional<List<MemberHealth>> health = readHealth();
+            Set<Member> inService = inService(health);
+            if (wait == RoomRule.Wait.TIMED_OUT
+                    && health.map(all -> RoomRule.isStalled(old, all)).orElse(true)) {
+                state.waitTimedOut(new RollcallException(
+                        ExitCode.TEMPORARY,
+                        "AWS shows no result of the new members' health checks after "
+                                + Durations.format(RoomRule.LONGEST_WAIT) + ": the old members stay registered"));
+                nextPoll.ifPresent(state::retryScheduled);
+                return nextPoll;
+            }
             if (health.isEmpty() && wait == RoomRule.Wait.RUNNING) {
                 // The health could be read when the wait began, so this failure is probably throttling.
                 return nextPoll;
             }
-            Set<Member> inService = health.orElse(Set.of());
             Set<Member> leaving = RoomRule.leaving(old, actual.members(), inService, wait);
             if (leaving.isEmpty()) {
                 if (wait == RoomRule.Wait.NOT_BEGUN) {
@@ -249,17 +262,18 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> freeOnePlace(Set<Member> old) {
-            return deregisterOnly(RoomRule.unhealthyFirst(old, readInService().orElse(Set.of()), 1));
+            return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth()), 1));
         }
 
-        /** Returns nothing if the health cannot be read. A role needs no permission for that to replace members. */
-        private Optional<Set<Member>> readInService() {
+        /** Returns nothing if the read is denied or throttled. A role needs no permission for that to replace members. */
+        private Optional<List<MemberHealth>> readHealth() {
             try {
-                return Optional.of(balancer().health().stream()
-                        .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
-                        .map(MemberHealth::member)
-                        .collect(Collectors.toSet()));
+                return Optional.of(balancer().health());
             } catch (RollcallException e) {
+                if (e.exit() == ExitCode.UNAVAILABLE) {
+                    // While AWS fails, the place of a member that leaves may stay empty for hours.
+                    throw e;
+                }
                 state.log().info("cannot read the health of the members: " + e.getMessage());
                 return Optional.empty();
             }
@@ -293,7 +307,7 @@ public final class LoadBalancerReconciler {
             Duration timeout = planner.rules().switchTimeout();
             Duration delay = healthPollAfter(waited);
             if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
-                state.switchOverTimedOut(new RollcallException(
+                state.waitTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
                         successor + " is not in service after " + Durations.format(timeout)
                                 + " (--switch-timeout): the old member stays registered"));
@@ -386,8 +400,9 @@ public final class LoadBalancerReconciler {
             }
         }
 
-        /** Returns the members that have no key in etcd now. The watch can be behind, for example after a partition. */
-        private Set<Member> withoutKeys(Set<Member> members) {
+        /** Returns the members that have no key in etcd now, and are not awaited. The watch can be behind after a partition. */
+        private Set<Member> withoutKeys(Set<Member> candidates) {
+            Set<Member> members = Sets.difference(candidates, actual.complete(awaited.apply(id)));
             if (members.isEmpty()) {
                 return members;
             }
@@ -449,6 +464,13 @@ public final class LoadBalancerReconciler {
         private DnsApi dns() {
             return (DnsApi) apis.apply(id);
         }
+    }
+
+    private static Set<Member> inService(Optional<List<MemberHealth>> all) {
+        return all.orElse(List.of()).stream()
+                .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
+                .map(MemberHealth::member)
+                .collect(Collectors.toSet());
     }
 
     private static Duration healthPollAfter(Duration waited) {
