@@ -265,8 +265,9 @@ class ClusterCronSlotTest extends ClusterCronScene {
 
     @Test
     void whereTheMasterCannotAskAwsAnotherRuns() throws IOException {
-        aws.unavailable(ANY, 2);
+        aws.unavailable(ANY, Integer.MAX_VALUE);
         assertThat(tool(first, "--grace", "1s").run().exit()).isEqualTo(69);
+        aws.heal();
         assertThat(tool(second, "--grace", "1s").run().exit()).isZero();
         assertThat(timesRun()).isOne();
     }
