@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 
 /**
  * The entry point for operators' scripts and for JShell. It uses the same credentials, retries and errors as the tools.
@@ -277,6 +279,15 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
+     * Returns a new synchronous client of the AWS SDK, as in {@code rc.client(Ec2Client.builder())}. The credentials, region, endpoints,
+     * proxy, timeouts and retries of this entry point replace those of the builder, and its override configuration. The client throws
+     * the SDK's own exceptions, and is closed with this entry point.
+     */
+    public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
+        return clients.separate().create(clients.aws(), builder);
+    }
+
+    /**
      * Returns the instance that clustercron elects.
      *
      * @param fleet a load balancer, a target group, {@code asg/NAME}, or {@code asg/self} for this instance's Auto Scaling group
@@ -360,7 +371,7 @@ public final class Rollcall implements AutoCloseable {
                 .toList();
     }
 
-    /** Closes the connection to etcd. A script does not have to call this. */
+    /** Closes the connection to etcd and the results of {@link #client}. A script does not have to call this. */
     @Override
     public void close() {
         clients.close();

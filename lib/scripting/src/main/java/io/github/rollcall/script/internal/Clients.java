@@ -1,6 +1,7 @@
 package io.github.rollcall.script.internal;
 
 import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.SeparateClients;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.script.internal.traffic.Hosts;
 import io.github.rollcall.script.internal.traffic.ScriptClock;
@@ -15,6 +16,7 @@ public final class Clients implements AutoCloseable {
     private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(5);
 
     private final ScriptOptions options;
+    private final SeparateClients separate = new SeparateClients();
     private @Nullable AwsClients aws;
     private @Nullable EtcdConnection etcd;
     private @Nullable ScriptRegistrations registrations;
@@ -36,6 +38,10 @@ public final class Clients implements AutoCloseable {
         return aws;
     }
 
+    public SeparateClients separate() {
+        return separate;
+    }
+
     public synchronized ScriptRegistrations registrations() {
         if (registrations == null) {
             registrations =
@@ -53,6 +59,7 @@ public final class Clients implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        separate.close();
         if (etcd != null) {
             etcd.close();
             etcd = null;

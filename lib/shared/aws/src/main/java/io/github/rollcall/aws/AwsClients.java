@@ -126,7 +126,7 @@ public final class AwsClients extends ClientDetails {
         @SuppressWarnings("unchecked") // The entry for a builder's class was built by a builder of that class.
         C client = (C) made.computeIfAbsent(
                 builder.getClass().getName() + " " + region,
-                key -> AwsErrors.configuring(() -> create(builder, region, guards)));
+                key -> AwsErrors.configuring(() -> create(builder, region, List.of(new AnswerCheck()), guards)));
         return client;
     }
 
@@ -192,14 +192,14 @@ public final class AwsClients extends ClientDetails {
     }
 
     private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
-            B builder, String region, ExecutionInterceptor... guards) {
+            B builder, String region, List<AnswerCheck> checks, ExecutionInterceptor... guards) {
         // The SDK may use the metadata service for settings of its own. It must not fall back to IMDSv1.
         System.setProperty(SdkSystemSetting.AWS_EC2_METADATA_V1_DISABLED.property(), "true");
         ClientFactory factory = factory();
         boolean isGlobal = ClientFactory.service(builder).equals("Route53");
         // STS is called in the region of the call, which must be up anyway. A global service has no such region.
         Supplier<String> stsRegion = () -> isGlobal ? homeRegion(region) : region;
-        List<ExecutionInterceptor> interceptors = new ArrayList<>();
+        List<ExecutionInterceptor> interceptors = new ArrayList<>(checks);
         interceptors.add(new CallObserver(calls, credentials::origin, Optional.of(credentials)));
         interceptors.addAll(List.of(guards));
         return factory.create(builder, region, () -> resolveCredentials(factory, stsRegion), interceptors);
@@ -296,6 +296,13 @@ public final class AwsClients extends ClientDetails {
             }
         }
         return known;
+    }
+
+    /** @hidden */
+    @Override
+    protected <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(B builder) {
+        // AnswerCheck knows only the operations of the tools. It would reject other valid responses, and repeat their requests.
+        return AwsErrors.configuring(() -> create(builder, region(), List.of()));
     }
 
     /** @hidden */

@@ -65,7 +65,7 @@ final class ClientFactory {
     /** Builds a client that obtains credentials. As in the AWS CLI, {@code --endpoint-url} does not redirect its calls. */
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C createForCredentials(
             B builder, String region, AwsCredentialsProvider caller, ExecutionInterceptor observer) {
-        return build(builder, region, configuration.endpoint(service(builder), region), caller, List.of(observer));
+        return build(builder, region, configuration.endpoint(service(builder), region), caller, List.of(new AnswerCheck(), observer));
     }
 
     /** Returns the endpoint that an SDK client for EC2 would use. */
@@ -107,8 +107,7 @@ final class ClientFactory {
                         .scheduledExecutorService(AttemptTimers.SHARED)
                         .defaultProfileFile(configuration.sdkProfile())
                         .defaultProfileName("default")
-                        .retryStrategy(retryStrategy())
-                        .addExecutionInterceptor(new AnswerCheck());
+                        .retryStrategy(retryStrategy());
                 if (endpoint.isPresent() && endpoint.get().getRawPath().length() > 1) {
                     c.addExecutionInterceptor(new EndpointPath(endpoint.get().getRawPath()));
                 }

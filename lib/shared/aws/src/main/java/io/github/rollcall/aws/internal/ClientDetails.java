@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 
 /**
  * The settings behind a set of AWS clients. The methods are protected, so that this package can call them and scripts cannot.
@@ -14,6 +16,9 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 public abstract class ClientDetails {
     /** Creates the details of one set of clients. */
     protected ClientDetails() {}
+
+    /** Builds a client of any service with these settings. The library does not keep or use that client. */
+    protected abstract <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(B builder);
 
     /** Returns the option, variable or file that names the region, or "the metadata service". */
     protected abstract String regionOrigin();
