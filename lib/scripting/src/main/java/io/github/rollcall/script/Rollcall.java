@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -50,6 +51,7 @@ public final class Rollcall implements AutoCloseable {
 
     private final ScriptOptions options;
     private final Clients clients;
+    private final AtomicBoolean hasRunCommand = new AtomicBoolean();
 
     /** A block of a script. It may throw checked exceptions. */
     @FunctionalInterface
@@ -270,11 +272,15 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Runs a command with the script's standard streams, and waits for it. No shell is involved.
+     * Runs a command with the script's standard streams, and waits for it. No shell is involved. The command does not inherit
+     * {@code --profile} or the shell's {@code --region}. The first call warns if its variables select something else.
      *
      * @throws RollcallException with the command's exit code, unless that is 0
      */
     public void run(String... command) {
+        if (!hasRunCommand.getAndSet(true)) {
+            options.uninheritedBy(System.getenv()).forEach(LOG::warn);
+        }
         Commands.run(List.of(command));
     }
 

@@ -1,6 +1,8 @@
 package io.github.rollcall.script.internal;
 
 import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
+import io.github.rollcall.aws.internal.credentials.UninheritedOptions;
 import io.github.rollcall.aws.internal.s3.S3Options;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -100,6 +102,11 @@ public final class ScriptOptions extends OptionGroup {
 
     public AwsOptions aws() {
         return aws;
+    }
+
+    /** Returns a warning for each option that selects another profile or region than a command with these variables uses. */
+    public List<String> uninheritedBy(Map<String, String> command) {
+        return new UninheritedOptions(command).warnings(new AwsEnvironment(environmentOf(aws)));
     }
 
     public EtcdOptions etcd() {

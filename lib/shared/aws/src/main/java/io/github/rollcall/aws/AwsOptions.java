@@ -40,6 +40,8 @@ public sealed class AwsOptions extends OptionGroup {
             // An empty name usually comes from an unset shell variable, and must not select another account.
             check(!name.isBlank(), "--profile is empty: expected the name of a profile");
             super.profile = name;
+            // The entry point of a script finds the option there, without creating clients.
+            readEnvironment(super.variablesWithProfile());
         }
     }
 
@@ -127,9 +129,7 @@ public sealed class AwsOptions extends OptionGroup {
      * @param metadata supplies the region and the instance role if nothing else does
      */
     public AwsClients clients(InstanceMetadataClient metadata) {
-        Map<String, String> variables = new HashMap<>(environment());
-        variables.put(AwsEnvironment.PROFILE_OPTION, profile);
-        AwsEnvironment environment = new AwsEnvironment(variables);
+        AwsEnvironment environment = new AwsEnvironment(variablesWithProfile());
         return AwsErrors.configuring(() -> {
             BotoFiles boto = botoFiles.apply(environment);
             AwsClients.Settings settings = new AwsClients.Settings(
@@ -141,6 +141,12 @@ public sealed class AwsOptions extends OptionGroup {
                             : boto.retries(MOST_RETRIES).orElse(retries));
             return new AwsClients(settings, metadata, environment, boto);
         });
+    }
+
+    private Map<String, String> variablesWithProfile() {
+        Map<String, String> variables = new HashMap<>(environment());
+        variables.put(AwsEnvironment.PROFILE_OPTION, profile);
+        return Map.copyOf(variables);
     }
 
     private boolean isGiven(String option) {
