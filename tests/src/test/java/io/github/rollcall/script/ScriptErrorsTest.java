@@ -46,6 +46,20 @@ class ScriptErrorsTest {
         assertThat(run.out()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "org.example:text:1, import org.example.Text;, true",
+        "org.example:text:1, void use() { new Text(); } use(), true",
+        "org.example:text:1, 'throw new RollcallException(65, \"own\");', false",
+        "io.github.rollcall:rollcall-all:1, import org.example.Text;, false"
+    })
+    void aMissingLibraryLeadsToTheOptionOfJbang(String library, String line, boolean isNamed) throws IOException {
+        InProcess.Run run = run("//DEPS " + library + "\n" + line + "\n");
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(65);
+        assertThat(run.err().contains("jbang --deps " + library)).as("%s", run).isEqualTo(isNamed);
+    }
+
     @Test
     void argumentsStayTextAndWindowsFilesAreRead() throws IOException {
         String hostile = "\"); System.exit(9); // \\u0022 \n ü";

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import jdk.jshell.Diag;
 import jdk.jshell.JShell;
 import jdk.jshell.JShellException;
@@ -25,7 +26,19 @@ public final class ScriptRun implements AutoCloseable {
             .compilerOptions("-proc:none")
             .build();
 
-    private ScriptRun() {}
+    /** The text that follows the message about a snippet that does not compile. */
+    private final String hint;
+
+    private ScriptRun(String script) {
+        String libraries = script.lines()
+                .filter(line -> line.startsWith("//DEPS "))
+                .flatMap(line -> Stream.of(line.replaceFirst("\\s//.*", "").split("[\\s,;]+")))
+                .filter(word -> word.contains(":") && !word.startsWith("io.github.rollcall:"))
+                .collect(Collectors.joining(","));
+        hint = libraries.isEmpty()
+                ? ""
+                : "; the shell does not read //DEPS, so if a library is missing, start it with jbang --deps " + libraries;
+    }
 
     /**
      * Runs a script.
@@ -35,7 +48,7 @@ public final class ScriptRun implements AutoCloseable {
      * @throws RollcallException the script's own, or with 65 if a line does not compile, or with 70 for any other exception
      */
     public static int run(String name, String script, List<String> arguments) {
-        try (ScriptRun run = new ScriptRun()) {
+        try (ScriptRun run = new ScriptRun(script)) {
             List<ScriptReader.Part> parts = ScriptReader.read(name, script, run.shell.sourceCodeAnalysis());
             Prelude.snippets().forEach(snippet -> run.evaluate(name, snippet));
             run.evaluate(name, Prelude.arguments(arguments));
@@ -73,7 +86,7 @@ public final class ScriptRun implements AutoCloseable {
                 throw failure(place, event.exception());
             }
             if (isSkipped(event)) {
-                throw new RollcallException(ExitCode.DATA, place + ": " + problem(event.snippet()));
+                throw new RollcallException(ExitCode.DATA, place + ": " + problem(event.snippet()) + hint);
             }
             value = event.value() == null ? "" : event.value();
         }
@@ -100,7 +113,7 @@ public final class ScriptRun implements AutoCloseable {
                     ExitCode.DATA,
                     place + ": " + unresolved.getSnippet().name() + " refers to something that is not declared: "
                             + shell.unresolvedDependencies(unresolved.getSnippet())
-                                    .collect(Collectors.joining(", ")));
+                                    .collect(Collectors.joining(", ")) + hint);
         }
         Throwable cause = thrown.get();
         return cause instanceof RollcallException failure
