@@ -158,6 +158,8 @@ class PackagesTest {
                 "ec2",
                 "loadbalancer",
                 "lifecycle",
+                // Its method client takes a builder of the SDK.
+                "script.Rollcall",
                 "lbmanager.api",
                 "script.internal",
                 "clustercron.internal.election",
@@ -272,7 +274,7 @@ class PackagesTest {
     private static void only(String types, String... packages) {
         DescribedPredicate<JavaClass> elsewhere =
                 DescribedPredicate.describe("outside " + String.join(", ", packages), c -> Stream.of(packages)
-                        .noneMatch(name -> isIn(c, name)));
+                        .noneMatch(name -> isIn(c, name) || c.getName().equals(ROOT + name)));
         noClasses()
                 .that(elsewhere)
                 .should()

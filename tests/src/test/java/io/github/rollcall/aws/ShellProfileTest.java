@@ -29,6 +29,8 @@ class ShellProfileTest extends SignInScene {
                 var own = new HashMap<>(System.getenv());
                 own.put("AWS_PROFILE", "console");
                 call(Rollcall.open(own));
+                rc.client(software.amazon.awssdk.services.elasticloadbalancing.ElasticLoadBalancingClient.builder()).describeLoadBalancers();
+                rc.run("true");
                 rc.run("sh", "-c", "echo $AWS_PROFILE $AWS_REGION $*", "sh", args[0], args[1]);
                 """);
         Stream.generate(() -> new Fault(400, "LoadBalancerNotFound")).limit(4).forEach(faults::add);
@@ -45,7 +47,30 @@ class ShellProfileTest extends SignInScene {
                         ROLE_KEY + " eu-west-3",
                         ROLE_KEY + " us-west-1",
                         "ASIACONSOLE eu-west-3",
-                        "ASIACONSOLE eu-west-3");
+                        "ASIACONSOLE eu-west-3",
+                        ROLE_KEY + " eu-west-3");
+        assertThat(run.err())
+                .containsOnlyOnce(
+                        "--profile 'session', and use the profile 'legacy'; to use one account, set AWS_PROFILE")
+                .containsOnlyOnce("--region 'eu-west-3', and use 'us-east-1'; to use one region, set AWS_REGION");
+    }
+
+    @Test
+    void optionsThatAgreeWithTheProfileOfCommandsCauseNoWarning() throws IOException {
+        write(".aws/config", "[profile prod]|region = eu-west-3");
+
+        ToolRunner.Run run = here(ToolRunner.withoutJbang("Shell"))
+                .env("AWS_PROFILE", "prod")
+                .env("AWS_REGION", null)
+                .env("AWS_DEFAULT_REGION", null)
+                .args(
+                        "--profile=prod",
+                        "--region=eu-west-3",
+                        write("script.jsh", "rc.run(\"true\")").toString())
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).isEmpty();
     }
 
     @Test

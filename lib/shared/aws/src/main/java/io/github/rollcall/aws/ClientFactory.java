@@ -65,7 +65,12 @@ final class ClientFactory {
     /** Builds a client that obtains credentials. As in the AWS CLI, {@code --endpoint-url} does not redirect its calls. */
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C createForCredentials(
             B builder, String region, AwsCredentialsProvider caller, ExecutionInterceptor observer) {
-        return build(builder, region, configuration.endpoint(service(builder), region), caller, List.of(new AnswerCheck(), observer));
+        return build(
+                builder,
+                region,
+                configuration.endpoint(service(builder), region),
+                caller,
+                List.of(new AnswerCheck(), observer));
     }
 
     /** Returns the endpoint that an SDK client for EC2 would use. */

@@ -37,7 +37,8 @@ public final class ScriptRun implements AutoCloseable {
                 .collect(Collectors.joining(","));
         hint = libraries.isEmpty()
                 ? ""
-                : "; the shell does not read //DEPS, so if a library is missing, start it with jbang --deps " + libraries;
+                : "; the shell does not read //DEPS, so if a library is missing, start it with jbang --deps "
+                        + libraries;
     }
 
     /**

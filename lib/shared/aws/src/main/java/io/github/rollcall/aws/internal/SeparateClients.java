@@ -13,7 +13,8 @@ public final class SeparateClients implements AutoCloseable {
     private final List<SdkAutoCloseable> open = new ArrayList<>();
 
     /** Builds a new client with the given settings. */
-    public synchronized <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(ClientDetails settings, B builder) {
+    public synchronized <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
+            ClientDetails settings, B builder) {
         C client = settings.separateClient(builder);
         if (client instanceof SdkAutoCloseable closeable) {
             open.add(closeable);

@@ -20,7 +20,10 @@ public record UninheritedOptions(Map<String, String> command) {
     public List<String> warnings(AwsEnvironment script) {
         return Stream.concat(
                         script.profileOption().flatMap(this::profileWarning).stream(),
-                        script.shellOption("region", "AWS_REGION", "AWS_DEFAULT_REGION").flatMap(this::regionWarning).stream())
+                        script
+                                .shellOption("region", "AWS_REGION", "AWS_DEFAULT_REGION")
+                                .flatMap(this::regionWarning)
+                                .stream())
                 .toList();
     }
 
@@ -30,11 +33,13 @@ public record UninheritedOptions(Map<String, String> command) {
                 .filter(name -> variable(name).isPresent())
                 .findFirst();
         if (overriding.isPresent()) {
-            return Optional.of(start + overriding.get() + "; to use one account, unset that variable and set AWS_PROFILE");
+            return Optional.of(
+                    start + overriding.get() + "; to use one account, unset that variable and set AWS_PROFILE");
         }
         return selected.equals(profile())
                 ? Optional.empty()
-                : Optional.of(start + "the profile " + Printable.quote(profile()) + "; to use one account, set AWS_PROFILE");
+                : Optional.of(
+                        start + "the profile " + Printable.quote(profile()) + "; to use one account, set AWS_PROFILE");
     }
 
     private Optional<String> regionWarning(String selected) {
@@ -43,7 +48,8 @@ public record UninheritedOptions(Map<String, String> command) {
         return region.equals(Optional.of(selected))
                 ? Optional.empty()
                 : Optional.of("commands do not inherit --region " + Printable.quote(selected)
-                        + region.map(name -> ", and use " + Printable.quote(name)).orElse("")
+                        + region.map(name -> ", and use " + Printable.quote(name))
+                                .orElse("")
                         + "; to use one region, set AWS_REGION");
     }
 
