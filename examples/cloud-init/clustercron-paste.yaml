@@ -28,8 +28,9 @@ write_files:
       export HOME=/root PATH=/root/.jbang/bin:$PATH
       curl -fsSL -m 30 --retry 30 --retry-delay 10 --retry-all-errors -o /run/jbang.sh https://sh.jbang.dev ||
         { echo 'cannot download https://sh.jbang.dev' >&2; exit 69; }
-      bash /run/jbang.sh app setup
+      retry() { for n in $(seq 10); do timeout -k 10 10m "$@" && return; sleep 30; done; false; }
+      retry bash /run/jbang.sh app setup
       catalog=https://catalog.example.com
       jbang trust add $catalog/
-      jbang install@$catalog/jbang-catalog.json --from /opt/rollcall/jbang-catalog.json clustercron
+      retry jbang install@$catalog/jbang-catalog.json --from /opt/rollcall/jbang-catalog.json clustercron
       rm "$0"
