@@ -5,6 +5,7 @@
 // The variable JAVA_TOOL_OPTIONS may select a second collector, with which the JVM would not start.
 //RUNTIME_OPTIONS -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
 //COMPILE_OPTIONS --release 17 -XDstringConcat=inline -J-XX:TieredStopAtLevel=1
+// In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
 //DEPS io.github.rollcall:rollcall-core:0.14.0
 //DEPS software.amazon.awssdk:autoscaling

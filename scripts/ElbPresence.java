@@ -1,5 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
+// In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
 //DEPS io.github.rollcall:rollcall-elb-presence:0.14.0
 

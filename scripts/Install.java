@@ -1,5 +1,6 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
 //JAVA 17+
+// In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
 //DEPS io.github.rollcall:rollcall-install:0.14.0
 
@@ -62,8 +63,9 @@ class Install extends Tool {
     @Option(
             names = "--from",
             paramLabel = "SOURCE",
-            defaultValue = "${env:ROLLCALL_HOME}",
-            description = "A checkout, a JBang catalog or a git URL (default: the checkout of ./jbang).")
+            defaultValue = "${env:ROLLCALL_HOME:-${sys:rollcall.catalog}}",
+            description =
+                    "A checkout, a JBang catalog or a git URL (default: the checkout of ./jbang, or the published catalog).")
     private String from;
 
     @Option(

@@ -1,7 +1,9 @@
 ///usr/bin/env true; exec jbang "$0" "$@"
-// Shows clustercron's master of each fleet. A name without a prefix, such as tg/, is a classic load balancer.
-// Usage: who-is-master.jsh [--profile NAME] [--region REGION] FLEET...
+//DESCRIPTION Shows clustercron's master of each fleet.
+// A name without a prefix, such as tg/, is a classic load balancer.
+// Usage: [AWS_PROFILE=NAME] who-is-master.jsh [--region REGION] FLEET...
 //JAVA 17+
+// In a checkout, first run ./jbang --version once to build these libraries.
 //DEPS io.github.rollcall:rollcall-parent:0.14.0@pom
 //DEPS io.github.rollcall:rollcall-scripting:0.14.0
 

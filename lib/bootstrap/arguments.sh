@@ -17,7 +17,8 @@ qualify() {
   while [ $# -gt 0 ] && [ -n "$searching" ]; do
     arg=$1
     shift
-    if grep -qF "    \"$arg\": {" "$here/jbang-catalog.json"; then
+    # The entry "script" is a template, not an alias.
+    if grep -qF "    \"$arg\": {" "$here/jbang-catalog.json" && [ "$arg" != script ]; then
       args+=("$arg@$here/jbang-catalog.json")
       ours=1
       builds=1

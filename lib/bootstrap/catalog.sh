@@ -43,5 +43,6 @@ no_such_tool() {
 
 # Prints this checkout's tools, a line each.
 list_tools() {
-  awk -F'"' '/^    "[a-z-]+": \{/ { name = $2 } /"description":/ { printf "  %-18s %s\n", name, $4 }' "$here/jbang-catalog.json" | sort
+  awk -F'"' '/^  "/ { part = $2 } /^    "[a-z-]+": \{/ { name = $2 }
+    part == "aliases" && /"description":/ { printf "  %-18s %s\n", name, $4 }' "$here/jbang-catalog.json" | sort
 }

@@ -13,6 +13,7 @@ import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ class CatalogUpgradeTest {
     void aCommandFromACatalogIsUpgradedAndRolledBack() throws Exception {
         ToolRunner.built();
         LAST.library();
+        Release.V0_12_0.library();
         Path home = Files.createDirectories(folder.resolve("home"));
         Servers.linkRepositoryWithout("io/github/rollcall", home.resolve("repository"));
         Programs.write(
@@ -50,6 +52,15 @@ class CatalogUpgradeTest {
             assertThat(install(commandOfTheManual(), catalog)).startsWith("clustercron " + ToolRunner.version() + ",");
             assertThat(install(commandOfTheManual(), url + "/releases/" + LAST + "/jbang-catalog.json"))
                     .startsWith("clustercron " + LAST + ",");
+
+            String current = url + "/releases/" + ToolRunner.version() + "/jbang-catalog.json";
+            assertThat(install("jbang install@CATALOG TOOL", current))
+                    .startsWith("clustercron " + ToolRunner.version() + ",");
+            for (Release earlier : List.of(Release.V0_12_0, LAST)) {
+                String installer = "install@" + url + "/releases/" + earlier + "/jbang-catalog.json";
+                assertThat(install("rm -r usr; jbang " + installer + " --from CATALOG TOOL", catalog))
+                        .startsWith("clustercron " + ToolRunner.version() + ",");
+            }
         }
     }
 

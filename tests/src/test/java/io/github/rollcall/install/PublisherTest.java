@@ -12,6 +12,7 @@ import io.github.rollcall.harness.SmallDisk;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.harness.WebFolder;
+import io.github.rollcall.install.internal.Catalog;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
@@ -135,6 +136,29 @@ class PublisherTest {
         aliases.asMap().values().forEach(alias -> assertThat(
                         alias.getAsJsonObject().get("repositories").toString())
                 .isEqualTo("[\"rollcall=" + URL + "/maven\",\"central\"]"));
+    }
+
+    @Test
+    void theCurrentVersionHasItsOwnCatalogFromWhichInstallTakesTheTools() throws IOException {
+        Map<String, String> files = publish();
+        String pinned = "releases/" + VERSION + "/";
+
+        assertThat(files.get(pinned + "jbang-catalog.json"))
+                .isEqualTo(files.get("jbang-catalog.json"))
+                .contains("\"rollcall.catalog\": \"" + URL + "/releases/" + VERSION + "\"");
+        Catalog catalog = new Catalog(
+                JsonParser.parseString(files.get("jbang-catalog.json")).getAsJsonObject());
+        assertThat(catalog.names())
+                .contains("who-is-master")
+                .doesNotContain("script")
+                .allSatisfy(name -> {
+                    assertThat(catalog.description(name)).endsWith(".");
+                    assertThat(files.get(pinned + catalog.script(name))).contains("./jbang --version once");
+                    assertThat(files.get(catalog.script(name))).doesNotContain("./jbang --version once");
+                });
+        assertThat(files.get(pinned + Catalog.TEMPLATE))
+                .isEqualTo(files.get(Catalog.TEMPLATE))
+                .contains("//REPOS ");
     }
 
     @Test

@@ -56,6 +56,14 @@ class CatalogTest {
     }
 
     @Test
+    void theWrapperListsTheAliasesButNotTheTemplate() {
+        assertThat(ToolRunner.command(ROOT + "/jbang").run().out().lines())
+                .filteredOn(line -> line.startsWith("  "))
+                .map(line -> line.strip().replaceFirst(" .*", ""))
+                .containsExactlyInAnyOrderElementsOf(names().toList());
+    }
+
+    @Test
     void everyScriptHasAnAlias() throws IOException {
         TreeSet<Path> referred = new TreeSet<>();
         names().map(CatalogTest::script).forEach(referred::add);

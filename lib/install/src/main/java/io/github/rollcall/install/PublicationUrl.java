@@ -44,9 +44,21 @@ record PublicationUrl(String base) {
                 .replaceAll(special -> "%%%02X".formatted((int) special.group().charAt(0)));
     }
 
-    /** Returns a script that names this publication's Maven repository, so that a copy of the script runs without the catalog. */
+    /**
+     * Returns the address under which JBang trusts this publication. JBang converts the address of a raw catalog on GitHub to that
+     * of the repository before it checks its trust.
+     */
+    String forJbang() {
+        return word().replaceFirst(
+                        "^https://raw\\.githubusercontent\\.com/([^/]+/[^/]+)/", "https://github.com/$1/blob/");
+    }
+
+    /**
+     * Returns a script that names this publication's Maven repository, so that a copy of the script runs without the catalog. That
+     * line replaces the comment on building the library.
+     */
     String addRepositoryTo(String script) {
         String line = "//REPOS rollcall=" + word() + "/maven,central\n";
-        return script.replaceFirst("(?m)^(?=//DEPS )", Matcher.quoteReplacement(line));
+        return script.replaceFirst("(?m)^(// In a checkout, .*\n)?(?=//DEPS )", Matcher.quoteReplacement(line));
     }
 }

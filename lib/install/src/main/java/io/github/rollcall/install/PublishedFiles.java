@@ -29,6 +29,7 @@ final class PublishedFiles {
             "maven",
             "scripts",
             OPERATOR_SCRIPTS,
+            Catalog.TEMPLATE,
             "releases",
             "bundles",
             InstallerScript.NAME,
@@ -105,12 +106,16 @@ final class PublishedFiles {
         for (Path script : Files.isDirectory(operator)
                 ? Folders.list(operator).stream().sorted().toList()
                 : List.<Path>of()) {
-            catalog.addOperatorScript(OPERATOR_SCRIPTS + "/" + script.getFileName());
+            if (Catalog.isScript(script.toString())) {
+                catalog.addOperatorScript(OPERATOR_SCRIPTS + "/" + script.getFileName(), Files.readString(script));
+            }
         }
-        for (String name : catalog.names()) {
-            String script = catalog.script(name);
-            Folders.write(folder.resolve(script), url.addRepositoryTo(Files.readString(checkout.resolve(script))));
+        Map<String, String> files = currentScripts();
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            Folders.write(folder.resolve(file.getKey()), url.addRepositoryTo(file.getValue()));
         }
+        files.put(ToolSource.CATALOG, catalog.json());
+        addScripts(version, files);
         EarlierReleases releases = new EarlierReleases(checkout);
         for (Release release : releases.list()) {
             String jar = artifact("rollcall", release.version(), ".jar");
@@ -119,9 +124,21 @@ final class PublishedFiles {
                 if (!Files.exists(folder.resolve("maven").resolve(jar + ".sha256"))) {
                     addLibrary(release.version());
                 }
-                addScripts(folder.resolve("releases").resolve(release.version()), releases.files(release));
+                addScripts(release.version(), releases.files(release));
             }
         }
+    }
+
+    /** Returns the checkout's published scripts and its template by path. */
+    private Map<String, String> currentScripts() throws IOException {
+        Map<String, String> files = new HashMap<>();
+        for (String name : catalog.names()) {
+            files.put(catalog.script(name), Files.readString(checkout.resolve(catalog.script(name))));
+        }
+        if (Files.exists(checkout.resolve(Catalog.TEMPLATE))) {
+            files.put(Catalog.TEMPLATE, Files.readString(checkout.resolve(Catalog.TEMPLATE)));
+        }
+        return files;
     }
 
     /** Adds every artifact of a version. The merged jar comes last, because it marks the version as published. */
@@ -165,23 +182,27 @@ final class PublishedFiles {
         return modules;
     }
 
-    /** Writes an earlier release's scripts unchanged, with a catalog of its tools and its operator scripts. */
-    private void addScripts(Path to, Map<String, String> files) throws IOException {
+    /** Writes a release's scripts unchanged, with a catalog of its tools and its operator scripts. */
+    private void addScripts(String release, Map<String, String> files) throws IOException {
         String json = files.get(ToolSource.CATALOG);
         if (json == null) {
             return;
         }
-        Catalog earlier = new Catalog(JsonParser.parseString(json).getAsJsonObject());
+        Path to = folder.resolve("releases").resolve(release);
+        Catalog pinned = new Catalog(JsonParser.parseString(json).getAsJsonObject());
         for (Map.Entry<String, String> file : files.entrySet()) {
             String name = file.getKey();
-            if (!name.equals(ToolSource.CATALOG)) {
+            if (name.equals(Catalog.TEMPLATE)) {
+                // A copy of the template runs without the catalog, which names the repository for the other scripts.
+                Folders.write(to.resolve(name), url.addRepositoryTo(file.getValue()));
+            } else if (!name.equals(ToolSource.CATALOG)) {
                 Folders.write(to.resolve(name), file.getValue());
             }
-            if (name.startsWith("examples/")) {
-                earlier.addOperatorScript(name);
+            if (name.startsWith(OPERATOR_SCRIPTS)) {
+                pinned.addOperatorScript(name, file.getValue());
             }
         }
-        writeCatalog(earlier, to);
+        writeCatalog(pinned, release, to);
     }
 
     /** Adds the installer of the bundles, and the recipes that use it. */
@@ -196,7 +217,7 @@ final class PublishedFiles {
 
     /** Adds a web page with the commands to type. The page loads nothing from other servers. */
     void addIndexPage() throws IOException {
-        Map<String, String> values = new HashMap<>(addresses());
+        Map<String, String> values = new HashMap<>(addresses(url.base()));
         values.put(
                 "{TOOLS}\n",
                 catalog.names().stream()
@@ -213,26 +234,30 @@ final class PublishedFiles {
     void addReadme() throws IOException {
         Path readme = folder.resolve("README.md");
         if (!Files.exists(readme) || Files.readString(readme).contains("`./jbang publish` generates it")) {
-            Folders.write(readme, Templates.fill("branch-readme.md", addresses()));
+            Folders.write(readme, Templates.fill("branch-readme.md", addresses(url.forJbang())));
         }
     }
 
     /** Writes the catalog and the checksums. They come last, because they refer to the other files. */
     void finish() throws IOException, InterruptedException {
-        writeCatalog(catalog, folder);
+        writeCatalog(catalog, version, folder);
         List<String> line = new ArrayList<>(List.of("sh", "-c", SUMS, "sh"));
         CHECKSUMMED.stream().filter(part -> Files.exists(folder.resolve(part))).forEach(line::add);
         Folders.write(folder.resolve("SHA256SUMS"), Program.run(new ProcessBuilder(line).directory(folder.toFile())));
     }
 
-    private void writeCatalog(Catalog published, Path to) throws IOException {
+    private void writeCatalog(Catalog published, String release, Path to) throws IOException {
         published.removeCheckoutOnlyAliases();
         published.useRepositoryOf(url.base());
+        // JBang caches each address separately. With the version's own address, a new installer never takes a cached
+        // older tool.
+        // The file name is omitted, because with it JBang 0.132 cannot find a catalog in a subfolder on GitHub.
+        published.installFrom(url.forJbang() + "/releases/" + release);
         Folders.write(to.resolve(ToolSource.CATALOG), published.json());
     }
 
-    private Map<String, String> addresses() {
-        return Map.of("{VERSION}", version, "{CATALOG}", url.base() + "/" + ToolSource.CATALOG, "{URL}", url.base());
+    private Map<String, String> addresses(String base) {
+        return Map.of("{VERSION}", version, "{CATALOG}", base + "/" + ToolSource.CATALOG, "{URL}", base);
     }
 
     private String links(String part) throws IOException {

@@ -195,7 +195,9 @@ public final class Publisher {
     public void updateCheckoutCatalog(String url) {
         Path file = checkout.resolve(ToolSource.CATALOG);
         Catalog catalog = new Catalog(ToolSource.of(checkout.toString()).catalog());
-        catalog.useRepositoryOf(PublicationUrl.of("--url", url).base());
+        PublicationUrl publication = PublicationUrl.of("--url", url);
+        catalog.useRepositoryOf(publication.base());
+        catalog.installFrom(publication.forJbang() + "/" + ToolSource.CATALOG);
         try {
             Folders.write(file, catalog.json());
         } catch (IOException e) {

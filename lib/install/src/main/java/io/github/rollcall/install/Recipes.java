@@ -47,7 +47,7 @@ record Recipes(Path checkout, InstallerScript installer, PublicationUrl catalog,
                 .replace("INSTALLER_SHA256", installer.digest())
                 .replace("INSTALLER_FILE", installer.pathInUserData())
                 .replace("https://rollcall.example.com", installer.url().word())
-                .replace("https://catalog.example.com", catalog.word());
+                .replace("https://catalog.example.com", catalog.forJbang());
         Matcher paste = PASTE.matcher(recipe);
         if (!paste.find()) {
             return recipe;

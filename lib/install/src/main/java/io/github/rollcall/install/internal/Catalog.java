@@ -14,6 +14,10 @@ public final class Catalog {
     /** The file name of a catalog. */
     public static final String FILE = "jbang-catalog.json";
 
+    /** The file that {@code jbang init -t script} copies. */
+    public static final String TEMPLATE = "examples/library/script.java";
+
+    private static final Pattern DESCRIPTION = Pattern.compile("(?m)^//DESCRIPTION (.+)");
     private static final List<String> CHECKOUT_ONLY = List.of("demo", "publish");
     private static final Pattern SCRIPT_FILE = Pattern.compile(".*/([\\w-]+)\\.(?:java|jsh)");
     private static final Gson GSON =
@@ -42,12 +46,22 @@ public final class Catalog {
         return aliases.getAsJsonObject(name).get("description").getAsString();
     }
 
+    /** Returns true if a path has the name of a script that can get an alias. */
+    public static boolean isScript(String path) {
+        return SCRIPT_FILE.matcher(path).matches();
+    }
+
     /** Adds an alias with the name of the script's file, unless the catalog has that alias or the file is not a script. */
-    public void addOperatorScript(String script) {
+    public void addOperatorScript(String script, String text) {
         Matcher file = SCRIPT_FILE.matcher(script);
         if (file.matches() && !aliases.has(file.group(1))) {
             JsonObject alias = new JsonObject();
             alias.addProperty("script-ref", script);
+            DESCRIPTION
+                    .matcher(text)
+                    .results()
+                    .findFirst()
+                    .ifPresent(line -> alias.addProperty("description", line.group(1)));
             aliases.add(file.group(1), alias);
         }
     }
@@ -62,6 +76,18 @@ public final class Catalog {
             aliases.getAsJsonObject(name)
                     .add("repositories", GSON.toJsonTree(List.of("rollcall=" + url + "/maven", "central")));
         }
+    }
+
+    /** Sets the default of {@code install --from}. Releases before 0.14.0 ignore this property. */
+    public void installFrom(String catalog) {
+        JsonObject install = aliases.getAsJsonObject("install");
+        if (install == null) {
+            return;
+        }
+        if (!install.has("properties")) {
+            install.add("properties", new JsonObject());
+        }
+        install.getAsJsonObject("properties").addProperty("rollcall.catalog", catalog);
     }
 
     public String json() {

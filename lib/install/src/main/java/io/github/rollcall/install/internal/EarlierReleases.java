@@ -44,11 +44,18 @@ public final class EarlierReleases {
         }
     }
 
-    /** Returns a release's catalog, tools and operator scripts by path. The result is empty without git history. */
+    /** Returns a release's catalog, template, tools and operator scripts by path. The result is empty without git history. */
     public Map<String, String> files(Release release) throws IOException, InterruptedException {
         Git git = new Git(checkout);
         String names = git.query(
-                        "ls-tree", "-r", "--name-only", release.commit(), Catalog.FILE, "scripts", "examples/operator")
+                        "ls-tree",
+                        "-r",
+                        "--name-only",
+                        release.commit(),
+                        Catalog.FILE,
+                        Catalog.TEMPLATE,
+                        "scripts",
+                        "examples/operator")
                 .orElse("");
         Map<String, String> files = new TreeMap<>();
         for (String name : names.lines().toList()) {
