@@ -23,6 +23,9 @@ import software.amazon.awssdk.services.s3.S3Client;
  * {@code PublishTest} runs a real catalog.
  */
 class WorkstationGuideTest extends SignInScene {
+    /** The lines that have changed the variables of the reader's terminal. */
+    private final StringBuilder variables = new StringBuilder();
+
     private static String start(String script) {
         return Stream.of(ToolRunner.withoutJbang(script).words())
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
@@ -37,18 +40,22 @@ class WorkstationGuideTest extends SignInScene {
         Programs.write(home.resolve("bin/curl"), "#!/bin/sh\necho '[ \"$*\" = \"app setup\" ] && mv ~/jbang ~/bin'\n");
         if (!hasCli(true)) {
             signIn("session", VALID);
-            Programs.write(home.resolve("bin/aws"), "#!/bin/sh\n[ \"$*\" = 'sso login --profile prod' ]\n");
+            Programs.write(home.resolve("bin/aws"), "#!/bin/sh\n[ \"$AWS_PROFILE $*\" = 'prod sso login' ]\n");
         }
     }
 
     private String run(Moto moto, String block) throws IOException {
         String command = block.startsWith("$ ") ? block.substring(2, block.indexOf('\n')) : block;
-        ToolRunner.Run run = here(ToolRunner.command("bash", "-o", "pipefail", "-c", "PATH=~/bin:$PATH; " + command))
+        ToolRunner.Run run = here(ToolRunner.command(
+                        "bash", "-o", "pipefail", "-c", "PATH=~/bin:$PATH; " + variables + command))
                 .aws(moto.url())
                 .env("XDG_STATE_HOME", home.toString())
                 .env("BROWSER", browser())
                 .run();
         assertThat(run.exit()).as("%s", run).isZero();
+        command.lines()
+                .filter(line -> line.matches("(export|unset) .*"))
+                .forEach(line -> variables.append(line + "\n"));
         return run.out();
     }
 

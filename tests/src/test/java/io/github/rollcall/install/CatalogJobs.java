@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /**
@@ -60,6 +61,24 @@ record CatalogJobs(ToolRunner user, Path home) {
 
         assertSucceeds(run);
         assertThat(run.out()).isEqualTo("report sent\n");
+    }
+
+    /** Starts four jobs at once with an installed command, as cron does. */
+    void cronJobs(Path command) {
+        Moto moto = Moto.shared();
+        String web = moto.classic();
+        String id = moto.instance().instanceId();
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
+        ToolRunner cron = user.env("PATH", "/usr/bin:/bin")
+                .aws(moto.url())
+                .args(command.toString(), "--aws-timeout=60s", "--instance-id", id, "--output", "elb", web, "echo");
+
+        List<Run> runs = Stream.of("a", "b", "c", "d")
+                .map(job -> cron.args(job).start(home, ""))
+                .toList();
+
+        runs.forEach(CatalogJobs::assertSucceeds);
+        assertThat(runs).map(Run::out).containsExactly("a\n", "b\n", "c\n", "d\n");
     }
 
     void lbmanager() {

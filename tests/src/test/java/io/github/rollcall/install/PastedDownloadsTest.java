@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the manual's downloads as a reader pastes them, in a shell that continues after a failed command. */
@@ -88,6 +89,34 @@ class PastedDownloadsTest {
                 .start(folder, "");
         run.exit();
         return run;
+    }
+
+    /** JBang's first attempt hangs, and the later ones fail until the given attempt. */
+    @ParameterizedTest
+    @CsvSource({"3, 3, 0", "99, 10, 1"})
+    void theUserDataWithJbangRetriesALimitedNumberOfTimes(int succeeding, int attempts, int exit) throws IOException {
+        interrupted.add("jbang.sh");
+        Programs.write(folder.resolve("bin/sleep"), "#!/bin/sh\n");
+        // SIGALRM makes timeout act as if its time were over.
+        Programs.write(
+                folder.resolve("bin/jbang"),
+                """
+                #!/bin/sh
+                [ "$1" != trust ] || exit 0
+                echo "$*" >>attempts
+                count=$(wc -l <attempts)
+                while [ $count = 1 ]; do /bin/sleep 0.1; kill -ALRM $PPID || exit 1; done
+                [ $count = %d ]
+                """
+                        .formatted(succeeding));
+
+        Run run = paste(block("docs/publishing.md", "#cloud-config")
+                .replaceAll("(?m)^(packages:.*|runcmd:|  - export .*|  - )|/run/", "")
+                .replace("https://sh.jbang.dev", host + "/jbang.sh"));
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.out()).contains("installed");
+        assertThat(Files.readAllLines(folder.resolve("attempts"))).hasSize(attempts);
     }
 
     @Test

@@ -81,6 +81,29 @@ class ReleaseWorkflowTest {
     }
 
     @Test
+    void aCommandFromTheCatalogRunsFourJobsAtOnceWithoutTheServer() throws IOException {
+        maintainer.release(bundles);
+        Stranger user = new Stranger("user").trustsTheRepository();
+        String install = block("README.md", "jbang install@");
+        assertThat(block("docs/publishing.md", "jbang install@")).isEqualTo(install.replace("@", "@OWNER/REPO/"));
+
+        user.types(block("README.md", "jbang catalog add").lines().findFirst().orElseThrow());
+        user.types(install.strip() + " --to usr/bin; rm -r .jbang repository");
+        github.close();
+
+        user.jobs().cronJobs(user.home.resolve("usr/bin/clustercron"));
+    }
+
+    @Test
+    void theUserDataOfAReleaseTrustsTheCatalogThatItUses() throws IOException {
+        maintainer.release(bundles);
+        String commands = Files.readString(github.release(Maintainer.TAG).resolve("elb-presence-jbang.yaml"))
+                .replaceFirst("(?s).*(catalog=.*)retry (jbang install@\\S+).*", "$1$2 --version");
+
+        assertThat(new Stranger("root").types(commands)).startsWith("install " + ToolRunner.version());
+    }
+
+    @Test
     void aProtectedBranchIsExplainedAndTheReleaseIsStillPublished() throws IOException {
         Programs.write(github.repository().resolve("hooks/pre-receive"), "#!/bin/sh\nexit 1\n");
 
@@ -178,18 +201,18 @@ class ReleaseWorkflowTest {
 
     @Test
     @Tag(Tier.LONG)
-    void theJavaFileOfTheManualRunsWithoutACheckout() throws IOException {
+    void theTemplateRunsWithoutACheckout() throws IOException {
         maintainer.release(bundles);
         Moto moto = Moto.shared();
         String web = moto.classic();
         String id = moto.instance().instanceId();
         moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(id)));
         moto.ec2.stopInstances(r -> r.instanceIds(id));
-        String page = "docs/library-reference.md";
 
         String output = new Stranger("user")
-                .types("cat >Unhealthy.java <<'EOF'\n" + block(page, "//REPOS") + block(page, "//DEPS")
-                        + "EOF\nAWS_ENDPOINT_URL=" + moto.url() + " jbang Unhealthy.java elb/" + web);
+                .trustsTheRepository()
+                .types("export AWS_ENDPOINT_URL=" + moto.url() + "\n"
+                        + block("docs/library-reference.md", "jbang init").strip() + " elb/" + web);
 
         assertThat(output).contains(id + " out of service");
     }

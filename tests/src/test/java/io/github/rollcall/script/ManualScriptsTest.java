@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Runs the short scripts of the manual in the shell, as they are printed. A first line points {@code rc} at the test's servers. */
@@ -96,6 +97,7 @@ class ManualScriptsTest {
                 .map(line -> line.substring(3))
                 .containsExactlyInAnyOrder(
                         "who-is-out.jsh",
+                        "names.jsh",
                         "await.jsh",
                         "out.jsh",
                         "back.jsh",
@@ -125,6 +127,22 @@ class ManualScriptsTest {
         assertThat(run.out())
                 .startsWith("elb/" + web + " " + stopped + " out of service")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void namesListsMembersWithAndWithoutATag() throws IOException {
+        String group = moto.targetGroup(TargetTypeEnum.INSTANCE);
+        String named = moto.instance().instanceId();
+        String unnamed = moto.instance().instanceId();
+        moto.elbv2.registerTargets(
+                r -> r.targetGroupArn(moto.arn(group)).targets(t -> t.id(named), t -> t.id(unnamed)));
+        moto.ec2.createTags(r -> r.resources(named)
+                .tags(t -> t.key("App").value("shop"), t -> t.key("Name").value("api-1")));
+        InProcess shell = shell("names.jsh");
+        Path script = folder.resolve("names.jsh");
+        Files.writeString(script, Files.readString(script).replace("tg/api", "tg/" + group));
+
+        assertThat(output(shell.run())).contains(named + ":8080 in service api-1\n", unnamed + ":8080 in service -\n");
     }
 
     private Balancer api(StrictAws aws, String... members) {

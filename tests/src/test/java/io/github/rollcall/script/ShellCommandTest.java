@@ -81,7 +81,8 @@ class ShellCommandTest {
 
     @Test
     void aJavaFileThatFailsExitsWithTheErrorsCode() throws IOException {
-        Path script = ManualBlocks.save("class Unhealthy", folder.resolve("Unhealthy.java"));
+        Path script =
+                Files.copy(ToolRunner.root().resolve("examples/library/script.java"), folder.resolve("patch.java"));
 
         Run run = ToolRunner.tool(script.toString())
                 .aws(moto.url())
