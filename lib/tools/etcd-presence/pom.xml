@@ -29,6 +29,12 @@
       <artifactId>docker-java-transport-httpclient5</artifactId>
       <version>${docker-java.version}</version>
     </dependency>
+    <!-- docker-java requests an older version. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>2.22.0</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
