@@ -23,6 +23,9 @@ public enum Tier {
     /** The tag of a test that starts no server but takes too long for {@code tests/run --quick}. */
     public static final String SLOW = "slow";
 
+    /** The tag of a campaign that runs a sample in {@link #CORE}, and runs again in its short form in {@link #REST}. */
+    public static final String SAMPLED = "sampled";
+
     /** Returns the tier of this run. */
     public static Tier current() {
         return valueOf(System.getProperty("rollcall.tier", "default").toUpperCase(Locale.ROOT));
@@ -31,5 +34,10 @@ public enum Tier {
     /** Returns the size of a campaign, such as its number of seeds or steps, in this run. */
     public static int size(int shortForm, int longForm) {
         return current() == ALL ? longForm : shortForm;
+    }
+
+    /** Returns the size of a campaign that has the tag {@link #SAMPLED}. */
+    public static int size(int sample, int shortForm, int longForm) {
+        return current() == CORE ? sample : size(shortForm, longForm);
     }
 }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -80,10 +81,11 @@ class InterruptedScriptsTest {
 
     @ParameterizedTest
     @MethodSource("scenes")
+    @Tag(Tier.SAMPLED)
     void theSecondRunFinishesTheJobAndAHealthyMemberAlwaysRemains(Script script, Fault fault) {
         int step = 1;
         while (play(script, fault, step)) {
-            step += Tier.size(7, 1);
+            step += Tier.size(Math.max(19, step), 7, 1);
         }
         assertThat(step).isGreaterThan(20);
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,8 +111,9 @@ class RollOfTwoTest {
     /** The outage begins at a seeded moment. The operator runs a loop twice during the outage, and the roll afterwards. */
     @ParameterizedTest
     @EnumSource
+    @Tag(Tier.SAMPLED)
     void anOutageNeverEmptiesTheGroupAndTheNextRollRestoresIt(Outage outage, @TempDir Path root) throws IOException {
-        for (int seed = 0; seed < Tier.size(8, 100); seed++) {
+        for (int seed = 0; seed < Tier.size(1, 8, 100); seed++) {
             world.close();
             world = new SimulatedScripts(Files.createTempDirectory(root, "state"), seed * 7919L);
             api = world.aws.targetGroup("api").with("i-1", "i-2").deregistrationDelay(Duration.ofSeconds(20));

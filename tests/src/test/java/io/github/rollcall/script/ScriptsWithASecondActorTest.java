@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -105,20 +106,22 @@ class ScriptsWithASecondActorTest {
 
     @ParameterizedTest
     @MethodSource("scenes")
+    @Tag(Tier.SAMPLED)
     void theGuaranteesHoldWheneverTheChangeIsMade(Roll roll, Change change) {
         int step = 1;
         while (play(roll, change, step, NEVER)) {
-            step += Tier.size(roll == Roll.BY_INSTANCE ? 23 : 11, 1);
+            step += Tier.size(Math.max(19, 2 * step), roll == Roll.BY_INSTANCE ? 23 : 11, 1);
         }
         assertThat(step).isGreaterThan(20);
     }
 
     @ParameterizedTest
     @CsvSource({"DEREGISTER, 3", "DEREGISTER, 10", "DEREGISTER, 25", "REGISTER, 3", "FAIL_THE_OTHER_MEMBERS, 10"})
+    @Tag(Tier.SAMPLED)
     void theGuaranteesOfTheShippedRollHoldIfTheChangeIsUndone(Change change, int stepsUntilUndo) {
         int step = 1;
         while (play(Roll.SHIPPED, change, step, stepsUntilUndo)) {
-            step += Tier.size(7, 1);
+            step += Tier.size(19, 7, 1);
         }
         assertThat(step).isGreaterThan(20);
     }

@@ -45,7 +45,8 @@ public final class TierFilter implements PostDiscoveryFilter {
             case DEFAULT ->
                 !hasTag(test, Tier.LONG)
                         || method.getJavaClass().getSimpleName().equals(BOOTED_GUIDE);
-            case REST -> isIn(Tier.DEFAULT, test, method) && !isIn(Tier.CORE, test, method);
+            case REST ->
+                isIn(Tier.DEFAULT, test, method) && (hasTag(test, Tier.SAMPLED) || !isIn(Tier.CORE, test, method));
             case CORE -> core.contains(method) ? isIn(Tier.DEFAULT, test, method) : isIn(Tier.QUICK, test, method);
             case QUICK ->
                 !hasTag(test, Tier.LONG)

@@ -45,6 +45,12 @@ class TierFilterTest {
     }
 
     @Test
+    void aSampledCampaignRunsInBothParts() {
+        assertThat(selected(Tier.CORE, selectClass(Sampled.class))).containsExactly("seeds()");
+        assertThat(selected(Tier.REST, selectClass(Sampled.class))).containsExactly("seeds()");
+    }
+
+    @Test
     void theFullTierHasEveryTest() {
         assertThat(selected(Tier.ALL)).hasSize(7).contains("campaign()");
     }
@@ -119,6 +125,13 @@ class TierFilterTest {
         void field() {
             assertThat(moto).isNotNull();
         }
+    }
+
+    @Disabled("a sample that is only discovered")
+    static class Sampled {
+        @Test
+        @Tag(Tier.SAMPLED)
+        void seeds() {}
     }
 
     abstract static class Scene {

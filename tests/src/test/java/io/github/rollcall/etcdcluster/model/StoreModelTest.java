@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreModelTest {
     @ParameterizedTest
     @EnumSource(Version.class)
+    @Tag(Tier.SAMPLED)
     void everyCommandGivesTheRightDataOrAListedRefusal(Version first) {
         assertNoFaults(first, ModelProduct.writingAs040());
     }
@@ -55,7 +57,7 @@ class StoreModelTest {
 
     static void assertNoFaults(Version first, ModelRelease release040) {
         ModelRelease product = ModelProduct.current();
-        for (int seed = 0; seed < Integer.getInteger("rollcall.model.lives", Tier.size(16, 1000)); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("rollcall.model.lives", Tier.size(2, 16, 1000)); seed++) {
             List<Event> events = new ArrayList<>(List.of(Event.values()));
             events.addAll(Collections.nCopies(4, Event.BACK_UP));
             // A shared prefix allows more refusals, so half of the lives have only one group at a time.
