@@ -187,9 +187,6 @@
         <configuration>
           <failIfNoSpecifiedTests>true</failIfNoSpecifiedTests>
           <trimStackTrace>true</trimStackTrace>
-          <systemPropertyVariables>
-            <rollcall.jbang.most>177</rollcall.jbang.most>
-          </systemPropertyVariables>
           <!--
             This JVM mostly waits for processes, so the second compiler does not pay for itself. Explicit collections are off
             because every lbmanager that runs in this JVM requests one, and each would pause all tests for a second or more.

@@ -31,9 +31,6 @@ public final class ToolRunner implements ToolCommand {
     private static final List<String> INHERITED = List.of(
             "PATH", "HOME", "LANG", "JBANG_REPO", "JBANG_DIR", "JBANG_CACHE_DIR", "XDG_CACHE_HOME", "MAVEN_OPTS");
 
-    /** How many test methods may go through JBang: it costs seconds, one at a time, and what is not about it does without. */
-    private static final int MOST_THROUGH_JBANG = Integer.getInteger("rollcall.jbang.most", Integer.MAX_VALUE);
-
     /**
      * The time after which a build, an installation or a boot counts as hung. Such a step needs up to two minutes of CPU time, and
      * it can get as little as a tenth of one core while other tests run.
@@ -59,7 +56,7 @@ public final class ToolRunner implements ToolCommand {
 
     /**
      * Options for a short-lived JVM in a test that is not about its start. They turn off bytecode verification, which takes a
-     * sixth of the CPU time of a start. Installed commands, bundles, JBang and the tests' own JVM still verify the same classes.
+     * sixth of the CPU time of a start. Installed commands, bundles and scripts under JBang still verify the same classes.
      */
     public static final List<String> QUICK_START =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
@@ -326,7 +323,7 @@ public final class ToolRunner implements ToolCommand {
         boolean throughJbang =
                 command.stream().anyMatch(word -> JBANG.matcher(word).find());
         if (throughJbang) {
-            requireFewThroughJbang();
+            countStartOfJbang();
         }
         try {
             Path out = Files.createTempFile("rollcall", ".out");
@@ -351,16 +348,17 @@ public final class ToolRunner implements ToolCommand {
         }
     }
 
-    private static void requireFewThroughJbang() {
+    private static void countStartOfJbang() {
         StackWalker.getInstance()
                 .walk(frames -> frames.map(frame -> frame.getClassName() + " " + frame.getMethodName())
                         .filter(frame -> frame.matches("io\\.github\\.rollcall\\..*Test .*"))
                         .reduce((inner, outer) -> outer))
                 .ifPresent(THROUGH_JBANG::add);
-        if (THROUGH_JBANG.size() > MOST_THROUGH_JBANG) {
-            throw new IllegalStateException(
-                    "more than " + MOST_THROUGH_JBANG + " tests go through JBang: use installed() or InProcess");
-        }
+    }
+
+    /** Returns how many test methods have started JBang so far. Each start costs seconds, and holds a lock that all tests share. */
+    public static int testsThroughJbang() {
+        return THROUGH_JBANG.size();
     }
 
     /** Under nohup, or in the background of a shell, a process would never see the SIGHUP or SIGINT that a test sends it. */

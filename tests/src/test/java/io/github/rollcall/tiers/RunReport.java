@@ -1,5 +1,6 @@
 package io.github.rollcall.tiers;
 
+import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.platform.engine.TestExecutionResult;
@@ -22,6 +24,7 @@ import org.junit.platform.launcher.TestPlan;
  *
  * <ul>
  *   <li>{@code ran N} counts the tests that passed or failed.
+ *   <li>{@code jbang N} counts the test methods that started JBang, if there are any.
  *   <li>{@code unmatched NAME} is a name in {@code -Dtest} that selected no test.
  *   <li>{@code needs GROUP} is a group of downloads for the tests in {@code -Dtest}.
  * </ul>
@@ -29,13 +32,15 @@ import org.junit.platform.launcher.TestPlan;
 @NullMarked
 public final class RunReport implements TestExecutionListener {
     private final Properties properties;
+    private final IntSupplier throughJbang;
     private final AtomicInteger ran = new AtomicInteger();
 
     public RunReport() {
-        this(System.getProperties());
+        this(System.getProperties(), ToolRunner::testsThroughJbang);
     }
 
-    RunReport(Properties properties) {
+    RunReport(Properties properties, IntSupplier throughJbang) {
+        this.throughJbang = throughJbang;
         this.properties = properties;
     }
 
@@ -54,6 +59,9 @@ public final class RunReport implements TestExecutionListener {
             return;
         }
         List<String> lines = new ArrayList<>(List.of("ran " + ran));
+        if (throughJbang.getAsInt() > 0) {
+            lines.add("jbang " + throughJbang.getAsInt());
+        }
         String names = properties.getProperty("test");
         if (names != null) {
             List<MethodSource> tests = methodsOf(plan);

@@ -25,6 +25,15 @@ class RunReportTest {
     @TempDir
     private Path folder;
 
+    private int throughJbang;
+
+    @Test
+    void reportsTheTestsThatStartedJbang() throws IOException {
+        throughJbang = 200;
+
+        assertThat(dryRun("RunReportTest", "tiers.RunReportTest$Sample")).containsExactly("ran 0", "jbang 200");
+    }
+
     @Test
     void countsEachCaseButNoSkippedTest() throws IOException {
         LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
@@ -97,7 +106,9 @@ class RunReportTest {
                         .enablePostDiscoveryFilterAutoRegistration(false)
                         .enableTestExecutionListenerAutoRegistration(false)
                         .build())
-                .execute(request.enableImplicitConfigurationParameters(false).build(), new RunReport(properties));
+                .execute(
+                        request.enableImplicitConfigurationParameters(false).build(),
+                        new RunReport(properties, () -> throughJbang));
         return Files.readAllLines(file);
     }
 
