@@ -40,7 +40,7 @@ class LintScopeTest {
     @BeforeEach
     void createClone() throws IOException {
         clone = folder.resolve("a clone");
-        for (String script : List.of("tests/run", "tests/lint/scope.sh", ".ci/run")) {
+        for (String script : List.of("tests/run", "tests/console.sh", "tests/lint/scope.sh", ".ci/run")) {
             program(clone.resolve(script), Files.readString(ToolRunner.root().resolve(script)));
         }
         for (String script : List.of("jbang", "lib/commit", "tests/second-jdk")) {

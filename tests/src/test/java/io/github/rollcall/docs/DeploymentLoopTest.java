@@ -7,11 +7,13 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the web guide's deployment loop against stand-ins. {@code WebGroupGuideTest} runs it on hosts that serve requests. */
+@Tag("elb-presence")
 class DeploymentLoopTest {
     /** Prints the number of healthy targets for the next host, or fails. */
     private static final String AWS =

@@ -6,6 +6,7 @@ import io.github.rollcall.install.WatchedHost.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The rules of the watcher in {@code elb-presence@} and in the server's drop-in. {@link WatchedHost} explains the scenes, which
  * all begin with the held backend {@code app}. {@code HeldServicesBootTest} shows how systemd responds to the watcher.
  */
+@Tag("elb-presence")
 class UnitWatcherTest {
     private static final String TAKE_TURNS = "--take-turns";
 

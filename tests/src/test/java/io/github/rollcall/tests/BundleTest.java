@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A bundle needs nothing of the machine, no Java either. */
 @Order(3)
+@Tag("install")
 class BundleTest extends ElbPresenceScene {
     private static final long MOST_BYTES = 46L * 1024 * 1024;
 

@@ -6,11 +6,13 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is promised of all tools, as far as the command line goes. */
+@Tag("core")
 class CommandLineTest {
     @ParameterizedTest
     @CsvSource(

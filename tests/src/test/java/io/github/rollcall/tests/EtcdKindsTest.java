@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each tool that uses etcd, on etcds that are not the usual one. */
 @Tag("servers")
+@Tag("etcd")
 class EtcdKindsTest {
     enum Kind {
         /** Authentication is on, and a client's certificate with the common name {@code etcd} is its user. */

@@ -25,6 +25,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is promised of install. That installed commands do their work is what the tools' own tests show. */
 @Order(3)
+@Tag("install")
 class InstallTest {
     private static final String USE_OR_FAIL = "-Xshare:on";
     private static final String CATALOG = "https://tools.example.org/jbang-catalog.json";

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** The scripts of {@code examples/operator}: the {@code .jsh}, which only JBang can run, as an operator runs it. */
+@Tag("scripting")
 class OperatorTest {
     private static final Path SCRIPTS = ToolRunner.root().resolve("examples/operator");
 

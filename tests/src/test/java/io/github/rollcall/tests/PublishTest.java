@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code publish} makes, and the tools as somebody runs them who has JBang and a URL. */
 @Order(3)
+@Tag("install")
 class PublishTest extends ElbPresenceScene {
     private static final String URL = "http://tools.example";
     private static final String CATALOG = URL + "/jbang-catalog.json";

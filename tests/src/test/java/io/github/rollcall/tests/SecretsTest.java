@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.rollcall.harness.InProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is promised of all tools: credentials, and what may and may not be shown. */
+@Tag("core")
 class SecretsTest extends ElbPresenceScene {
     private static final String SECRET = "Vu3xSecretKeyOfMine";
     private static final String TOKEN = "SessionTokenOfMine";

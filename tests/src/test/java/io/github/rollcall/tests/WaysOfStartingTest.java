@@ -6,12 +6,14 @@ import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** SIGTERM sent to any way of starting a tool reaches the tool. */
 @Order(3)
+@Tag("install")
 class WaysOfStartingTest extends ElbPresenceScene {
     private static final Path ROOT = ToolRunner.root();
 

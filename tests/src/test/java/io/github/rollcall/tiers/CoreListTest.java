@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -71,9 +72,11 @@ class CoreListTest {
     }
 
     /** Returns the test methods that a tier has in the classes whose full names match. */
-    static List<MethodSource> discover(Tier tier, Predicate<String> classes) throws IOException {
-        LauncherDiscoveryRequestBuilder request =
-                LauncherDiscoveryRequestBuilder.request().filters(new TierFilter(tier, CoreList.read()));
+    static List<MethodSource> discover(Tier tier, Predicate<String> classes, PostDiscoveryFilter... more)
+            throws IOException {
+        LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
+                .filters(new TierFilter(tier, CoreList.read()))
+                .filters(more);
         try (Stream<Path> files = Files.walk(SOURCES)) {
             files.map(file -> SOURCES.relativize(file)
                             .toString()

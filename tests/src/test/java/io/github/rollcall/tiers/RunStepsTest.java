@@ -22,14 +22,14 @@ class RunStepsTest {
 
     @BeforeEach
     void createClone() throws IOException {
-        for (String script : List.of("tests/run", "tests/lint/scope.sh")) {
+        for (String script :
+                List.of("tests/run", "tests/console.sh", "tests/modules", "lib/pom.xml", "tests/lint/scope.sh")) {
             program(script, Files.readString(ToolRunner.root().resolve(script)));
         }
         for (String file : List.of(
                 "lib/commit",
                 "tests/second-jdk",
                 "pom.xml",
-                "lib/pom.xml",
                 "tests/pom.xml",
                 "tests/lint/exempt.txt",
                 "tests/src/test/java/io/github/rollcall/checks/Linters.java")) {
@@ -49,7 +49,7 @@ class RunStepsTest {
                 case "$*" in
                   *dryRun*) step dry-run ;;
                   *-DskipTests*) step compile ;;
-                  *-Drollcall.tier=*) step tests ;;
+                  *-Drollcall.tier=*) echo "$*"; cat output 2>/dev/null; step tests ;;
                 esac
                 """);
     }
@@ -107,6 +107,37 @@ class RunStepsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(1);
         assertThat(steps()).contains(step).doesNotContain("tests");
+    }
+
+    @Test
+    void aModuleIsSelectedByNameAndAnUnknownNameListsTheModules() throws IOException {
+        Files.createDirectories(clone.resolve("lib/tools/clustercron/src/main/java"));
+        Files.createDirectories(clone.resolve("lib/core/src/main/java"));
+
+        Run unknown = run("tests/run cron", "ran 1");
+        assertThat(unknown.exit()).isEqualTo(64);
+        assertThat(unknown.err()).contains("'cron' is not a module", "core, clustercron");
+        assertThat(clone.resolve("steps")).doesNotExist();
+
+        Run known = run("tests/run -s settings.xml clustercron", "ran 7\njbang 2");
+        assertThat(known.err().lines()).last().asString().contains("passed", "clustercron", "2 through JBang");
+        assertThat(clone.resolve("tests/target/run-core.log"))
+                .content()
+                .contains("-s settings.xml", "-Drollcall.module=clustercron");
+    }
+
+    @Test
+    void theConsoleHasEachFailureAndTheTotalsAndTheLogHasEverything() throws IOException {
+        String passed = "[INFO] Running A\n[INFO] Tests run: 1, Skipped: 0, Time elapsed: 1 s -- in A\n";
+        String failure = "[ERROR] B.b <<< FAILURE!\nexpected:\n[INFO] a line of the message\n\tat B.b\n";
+        String totals = "[WARNING] Tests run: 3, Failures: 1, Errors: 0, Skipped: 1\n";
+        Files.writeString(clone.resolve("output"), passed + failure + passed + totals);
+
+        Run run = run("FAILING=tests tests/run", "ran 2");
+
+        assertThat(run.out()).isEqualTo(failure + totals);
+        assertThat(run.err()).contains("tests/target/run-core.log");
+        assertThat(clone.resolve("tests/target/run-core.log")).content().endsWith(passed + failure + passed + totals);
     }
 
     @Test

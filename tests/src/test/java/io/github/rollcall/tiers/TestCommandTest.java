@@ -38,6 +38,7 @@ class TestCommandTest {
         // The script runs from a copy, because after --edit it would delete the classes of the running tests.
         Path tests = Files.createDirectory(bin.resolve("tests"));
         Files.createSymbolicLink(tests.resolve("lint"), ToolRunner.root().resolve("tests/lint"));
+        Files.createSymbolicLink(tests.resolve("console.sh"), ToolRunner.root().resolve("tests/console.sh"));
         Files.createSymbolicLink(bin.resolve("lib"), ToolRunner.root().resolve("lib"));
         String script = Files.readString(ToolRunner.root().resolve("tests/run"));
         String command = Programs.write(tests.resolve("run"), script).toString();

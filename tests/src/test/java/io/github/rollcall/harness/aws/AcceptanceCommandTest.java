@@ -35,6 +35,7 @@ class AcceptanceCommandTest {
                 "tests/aws",
                 "tests/modules",
                 "tests/lint",
+                "tests/console.sh",
                 "tests/src",
                 "tests/core.txt")) {
             Files.createSymbolicLink(checkout.resolve(path), ToolRunner.root().resolve(path));
