@@ -47,6 +47,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- Otherwise javac searches every dependency for annotation processors. -->
+          <proc>none</proc>
           <compilerArgs>
             <arg>-Xlint:all,-processing</arg>
             <!-- The default concatenation generates classes at run time, which JDK 17 cannot put into a class archive. -->

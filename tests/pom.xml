@@ -183,6 +183,17 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <proc>none</proc>
+          <compilerArgs>
+            <!-- The default concatenation generates classes at run time, and most lines of a test run only once. -->
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <failIfNoSpecifiedTests>true</failIfNoSpecifiedTests>
@@ -191,7 +202,7 @@
             This JVM mostly waits for processes, so the second compiler does not pay for itself. Explicit collections are off
             because every lbmanager that runs in this JVM requests one, and each would pause all tests for a second or more.
           -->
-          <argLine>-XX:+UseSerialGC -Xmn600m -Xms1500m -XX:MetaspaceSize=512m -XX:+DisableExplicitGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties</argLine>
+          <argLine>-XX:+UseSerialGC -Xmn600m -Xms1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=512m -XX:+DisableExplicitGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -105,7 +105,13 @@ final class Linters {
     }
 
     private static Run javac(List<String> files, Path classes, String... checks) throws IOException {
-        List<String> options = new ArrayList<>(List.of("-J-XX:+UseSerialGC", "-J-XX:TieredStopAtLevel=1"));
+        List<String> options = new ArrayList<>(List.of(
+                "-J-XX:+UseSerialGC",
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-Xmn400m",
+                "-J-Xms1g",
+                "-J-XX:MetaspaceSize=256m"));
+        ToolRunner.QUICK_START.forEach(option -> options.add("-J" + option));
         for (String name :
                 List.of("api", "code", "comp", "file", "main", "model", "parser", "processing", "tree", "util")) {
             options.add("-J--add-opens=jdk.compiler/com.sun.tools.javac." + name + "=ALL-UNNAMED");
