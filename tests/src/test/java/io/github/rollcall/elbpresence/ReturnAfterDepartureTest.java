@@ -151,6 +151,24 @@ class ReturnAfterDepartureTest {
         assertEverywhere(State.ABSENT);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOperatorsRemovalStandsIfItsDrainIsShorterThanExpected(boolean isDelayUnknown) {
+        if (isDelayUnknown) {
+            aws.deny("DescribeTargetGroupAttributes");
+        }
+        serveAndStop(ALL);
+        time.sleep(ofMinutes(8));
+        ips.register(new Member(ADDRESS, null));
+        runFor(ofSeconds(90), ALL);
+
+        ips.deregistrationDelay(ofSeconds(30)).deregister(new Member(ADDRESS, null));
+        time.sleep(ofMinutes(70));
+
+        assertThat(ips.state(ADDRESS)).isEqualTo(State.ABSENT);
+        assertThat(state).isEmptyDirectory();
+    }
+
     /** Auto Scaling or a deployment tool registers the instance, and the role may only deregister it. */
     @Test
     void aRegisteredInstanceBecomesReadyAlthoughItMayNotRegister() {

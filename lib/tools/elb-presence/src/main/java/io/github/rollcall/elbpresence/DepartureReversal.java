@@ -42,6 +42,10 @@ final class DepartureReversal {
 
     /** Sends the registration, and returns whether AWS has accepted it. It throws only a failure that can pass. */
     boolean send() {
+        if (drainEndsAfter.filter(this::mayUndoAnotherRemoval).isPresent()) {
+            target.forgetDeparture(period);
+            return false;
+        }
         try {
             if (!target.register(period)) {
                 return false;
@@ -61,5 +65,11 @@ final class DepartureReversal {
             drainEndsAfter = Optional.of(target.drainTime().orElse(ASSUMED_DELAY));
         }
         return true;
+    }
+
+    /** If the delay is unknown or shorter than the wait, a drain that another client began during the wait may have ended. */
+    private boolean mayUndoAnotherRemoval(Duration waited) {
+        return !target.health().isRegistered()
+                && target.drainTime().orElse(Duration.ZERO).compareTo(waited) < 0;
     }
 }
