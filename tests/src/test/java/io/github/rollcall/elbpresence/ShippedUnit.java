@@ -12,7 +12,14 @@ record ShippedUnit(Path root) {
     private static final String INVOCATION = "a1";
 
     SimulatedPresence runs(SimulatedPresence tool) {
-        tool.timing().readEnvironment(Map.of("INVOCATION_ID", INVOCATION, "STATE_DIRECTORY", root.toString()));
+        tool.timing()
+                .readEnvironment(Map.of(
+                        "INVOCATION_ID",
+                        INVOCATION,
+                        "STATE_DIRECTORY",
+                        root.toString(),
+                        "ROLLCALL_AFTER_FAILURE",
+                        "deregister"));
         tool.timing().fileSystemRoot = root;
         return tool;
     }

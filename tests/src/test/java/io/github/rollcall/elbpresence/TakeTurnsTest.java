@@ -259,6 +259,38 @@ class TakeTurnsTest {
     }
 
     @Test
+    void aHookThatIsNotWaitingDoesNotDelayARestartWhileAwsIsDown() {
+        api.with(EARLIER);
+
+        restartInShippedUnit(TURNS + " --termination-hook drain --leave-on scale-in", run -> aws.down(ofMinutes(60)));
+
+        assertThat(secondsUntilExit()).isBetween(29L, 34L);
+    }
+
+    /** The daemon has started during the outage, so it is not ready. AWS returns soon after the signal. */
+    @ParameterizedTest
+    @CsvSource({
+        "ServiceUnavailable, true, --take-turns, 69, HEALTHY",
+        "ServiceUnavailable, true, --take-turns --termination-hook drain, 69, HEALTHY",
+        "ServiceUnavailable, false, --take-turns, 0, DRAINING",
+        "ServiceUnavailable, true, --soft-drain, 0, DRAINING",
+        "Throttling, true, --take-turns, 0, DRAINING"
+    })
+    void aFurtherStopInAnOutageIsLeftToAUnitThatCanDeregister(
+            String error, boolean isShipped, String option, int exitCode, State state) {
+        api.with(ID, LATER);
+        supervisor = isShipped ? new ShippedUnit(root)::runs : supervisor;
+        aws.fail(StrictAws.ANY, error, ofSeconds(70));
+        Run run = serve(option + " --target-group api");
+
+        run.signal();
+        time.sleep(exitCode == 69 ? ofSeconds(2) : ofMinutes(3));
+
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+        assertThat(api.state(ID)).isEqualTo(state);
+    }
+
+    @Test
     void afterThreeFailedDeregistrationsARestartStaysWhereItHasNotLeft() {
         api.with(EARLIER);
         Balancer old = aws.classic("old").with(EARLIER);

@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Tier;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,6 +71,32 @@ class TakeTurnsBootTest extends TurnScene {
 
         assertThat(balancer.registered()).hasSize(1);
         assertThat(status()).isEqualTo(200);
+    }
+
+    /** Only the reads fail, so any deregistration would take effect. */
+    @Test
+    @Tag(Tier.LONG)
+    void whileAwsFailsEveryRestartStaysRegisteredAndAStopDeregisters() throws IOException {
+        Host host = boot("192.0.2.10", WebScene.UNIT, "nginx");
+        aws.unavailable("DescribeTargetHealth", AwsProxy.ALWAYS);
+        Runnable awaitFailingDaemon =
+                () -> host.guest().eventually("the new daemon has failed to read", () -> host.guest()
+                        .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(host.unit(), "InvocationID"))
+                        .contains("server error"));
+
+        assertThat(host.stopBy("systemctl restart nginx")).contains("no longer waits for its turn");
+        awaitFailingDaemon.run();
+        assertThat(host.stopBy("systemctl restart nginx")).contains("unless this is a restart");
+        awaitFailingDaemon.run();
+        assertThat(aws.calls("DeregisterTargets")).isZero();
+        assertThat(status()).isEqualTo(200);
+
+        host.stopBy("systemctl stop nginx");
+        assertThat(balancer.registered()).isEmpty();
+
+        host.guest().sh("systemctl start nginx");
+        host.guest().eventually("the host has registered without a read", () -> !balancer.registered()
+                .isEmpty());
     }
 
     private void restartTogether(Host... hosts) {

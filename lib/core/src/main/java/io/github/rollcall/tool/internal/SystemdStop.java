@@ -26,6 +26,7 @@ public final class SystemdStop {
     private final SystemdNotifier notifier;
     private final Optional<String> invocation;
     private final Path root;
+    private final boolean deregistersAfterFailure;
 
     /** Creates the view of a process with these variables and this root folder. Outside systemd, no stop has a mark. */
     public SystemdStop(SystemdNotifier notifier, Map<String, String> environment, Path root) {
@@ -33,6 +34,12 @@ public final class SystemdStop {
         this.invocation =
                 Optional.ofNullable(environment.get("INVOCATION_ID")).filter(id -> id.matches("\\p{XDigit}+"));
         this.root = root;
+        this.deregistersAfterFailure = "deregister".equals(environment.get("ROLLCALL_AFTER_FAILURE"));
+    }
+
+    /** Returns true if the unit itself deregisters the instance when the daemon exits with 69 in a final stop. */
+    public boolean deregistersAfterFailure() {
+        return canBeFinal() && deregistersAfterFailure;
     }
 
     /** Returns true if this process runs in a unit. */
