@@ -63,7 +63,7 @@ class Install extends Tool {
     @Option(
             names = "--from",
             paramLabel = "SOURCE",
-            defaultValue = "${env:ROLLCALL_HOME:-${sys:rollcall.catalog}}",
+            defaultValue = "${env:ROLLCALL_HOME:-${sys:rollcall.catalog:-}}",
             description =
                     "A checkout, a JBang catalog or a git URL (default: the checkout of ./jbang, or the published catalog).")
     private String from;

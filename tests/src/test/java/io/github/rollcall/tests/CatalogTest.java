@@ -66,6 +66,16 @@ class CatalogTest {
     }
 
     @Test
+    void installAsksForASourceIfTheCatalogNamesNone() {
+        InProcess.Run run = InProcess.script("install")
+                .args("--to", folder.resolve("bin").toString(), "clustercron")
+                .run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(64);
+        assertThat(run.err()).contains("run ./jbang install in a checkout, or use --from");
+    }
+
+    @Test
     void everyScriptHasAnAlias() throws IOException {
         TreeSet<Path> referred = new TreeSet<>();
         names().map(CatalogTest::script).forEach(referred::add);
