@@ -116,7 +116,10 @@ class PastedDownloadsTest {
 
         assertThat(run.exit()).as("%s", run).isEqualTo(exit);
         assertThat(run.out()).contains("installed");
-        assertThat(Files.readAllLines(folder.resolve("attempts"))).hasSize(attempts);
+        // JBang caches a truncated script, and only --fresh downloads it again.
+        assertThat(Files.readAllLines(folder.resolve("attempts")))
+                .hasSize(attempts)
+                .allMatch(line -> line.startsWith("--fresh "));
     }
 
     @Test
