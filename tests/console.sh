@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2154 # This file is a part of tests/run, and shares its variables.
-# Chooses what the console shows of a run. The whole output of Maven is in the file that the variable log names.
+# Chooses what the console shows of a run. What Maven prints while the tests run is in the file that the variable log names.
 
 # Prints a line every 25 seconds, until end_progress.
 start_progress() {
   exec 7> >(
+    # A status above 128 means that read has timed out.
     while read -r -t 25 || [ $? -gt 128 ] && [ -z "$REPLY" ]; do
       if grep -q '^\[INFO\] Running ' "$log"; then
         say "$(elapsed): $(grep -c '^\[.* Tests run: .* in ' "$log") test classes have finished"
