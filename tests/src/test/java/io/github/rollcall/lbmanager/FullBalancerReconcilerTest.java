@@ -272,6 +272,25 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
+    void aSlowRegistrationIsNoFailure() {
+        put("multiple", NEW);
+
+        assertThat(after(590)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
+    }
+
+    @Test
+    void aBriefFailureOfAwsDoesNotEndTheWait() {
+        put("multiple", NEW);
+        after(60);
+
+        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
+
+        assertThat(after(60)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
+    }
+
+    @Test
     void noRoomIsMadeWhileAwsFailsToReportTheHealth() {
         healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
         put("multiple", NEW);

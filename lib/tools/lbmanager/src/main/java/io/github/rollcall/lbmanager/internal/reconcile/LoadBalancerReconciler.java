@@ -218,17 +218,19 @@ public final class LoadBalancerReconciler {
         public Optional<Duration> makeRoom(Set<Member> old) {
             long now = nanoTime.getAsLong();
             RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
-            Optional<Duration> nextPoll = Optional.of(healthPollAfter(
-                    Duration.ofNanos(now - before.roomWaitSince().orElse(now))));
+            Duration waited = Duration.ofNanos(now - before.roomWaitSince().orElse(now));
+            Optional<Duration> nextPoll = Optional.of(healthPollAfter(waited));
             Optional<List<MemberHealth>> health = readHealth();
             Set<Member> inService = inService(health);
             if (wait == RoomRule.Wait.TIMED_OUT
                     && health.map(all -> RoomRule.isStalled(old, all)).orElse(true)) {
-                state.waitTimedOut(new RollcallException(
-                        ExitCode.TEMPORARY,
-                        "AWS shows no result of the new members' health checks after "
-                                + Durations.format(RoomRule.LONGEST_WAIT) + ": the old members stay registered"));
-                nextPoll.ifPresent(state::retryScheduled);
+                if (waited.compareTo(RoomRule.FAILS_AFTER) >= 0) {
+                    state.waitTimedOut(new RollcallException(
+                            ExitCode.TEMPORARY,
+                            "AWS shows no result of the new members' health checks after "
+                                    + Durations.format(RoomRule.FAILS_AFTER) + ": the old members stay registered"));
+                    nextPoll.ifPresent(state::retryScheduled);
+                }
                 return nextPoll;
             }
             if (health.isEmpty() && wait == RoomRule.Wait.RUNNING) {
@@ -265,12 +267,15 @@ public final class LoadBalancerReconciler {
             return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth()), 1));
         }
 
-        /** Returns nothing if the read is denied or throttled. A role needs no permission for that to replace members. */
+        /**
+         * Returns nothing if the read is denied or throttled, or if it fails during the wait for a new member. A role can replace
+         * members without the permission to read their health.
+         */
         private Optional<List<MemberHealth>> readHealth() {
             try {
                 return Optional.of(balancer().health());
             } catch (RollcallException e) {
-                if (e.exit() == ExitCode.UNAVAILABLE) {
+                if (e.exit() == ExitCode.UNAVAILABLE && before.roomWaitSince().isEmpty()) {
                     // While AWS fails, the place of a member that leaves may stay empty for hours.
                     throw e;
                 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>If a member that stays is in service, they all leave at once. Otherwise the unhealthy ones leave. Healthy ones also leave
  * if the remaining old members would be more than half of the load balancer's members, rounded up. The healthy rest stays until
  * a new member is in service, for at most 5 minutes after the last removal. That limit does not apply while a new member is
- * still {@code initial} or the health is unknown; {@code --once} then exits with 75. If no old member is in
+ * still {@code initial} or the health is unknown; {@code --once} then exits with 75 after 10 minutes. If no old member is in
  * service, or reading the health is denied or throttled when the replacement begins, half leave first and nothing waits. Only the leader
  * remembers the wait, so a new leader waits only if members still lack room.
  */
@@ -25,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 final class RoomRule {
     /** After a removal, the last healthy old members wait this long for new members that are unhealthy. */
     static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+
+    /** A wait without a result of the health checks is a failure after this time. A working NLB can need over 5 minutes. */
+    static final Duration FAILS_AFTER = Duration.ofMinutes(10);
 
     /** The state of the wait for a new member to be in service. */
     enum Wait {
