@@ -37,7 +37,7 @@ class RunStepsTest {
         }
         Files.copy(ToolRunner.root().resolve("jbang-catalog.json"), clone.resolve("jbang-catalog.json"));
         program("bin/step", "#!/bin/sh\necho \"$1\" >>steps\n[ \"$1\" != \"$FAILING\" ]\n");
-        program("jbang", "#!/bin/sh\nstep jbang\n");
+        program("jbang", "#!/bin/sh\necho \"$3\" >>built\nstep jbang\n");
         program("tests/servers", "#!/bin/sh\nfor name; do step \"$name\" || exit; done\n");
         program(
                 "bin/mvn",
@@ -138,6 +138,15 @@ class RunStepsTest {
         assertThat(run.out()).isEqualTo(failure + totals);
         assertThat(run.err()).contains("tests/target/run-core.log");
         assertThat(clone.resolve("tests/target/run-core.log")).content().endsWith(passed + failure + passed + totals);
+    }
+
+    @Test
+    void theAliasesAreBuiltButNotTheTemplate() throws IOException {
+        run("tests/run", "ran 1");
+
+        assertThat(Files.readAllLines(clone.resolve("built")))
+                .contains("clustercron", "shell")
+                .doesNotContain("script");
     }
 
     @Test
