@@ -171,10 +171,12 @@ class RollcallTest {
         }
     }
 
+    /** The exception is {@code client}, whose purpose is to take the SDK's builder. */
     @Test
     void noSignatureHasATypeOfAnotherLibraryOrAnInternalOne() {
         assertThat(Arrays.stream(Rollcall.class.getDeclaredMethods())
                         .filter(method -> Modifier.isPublic(method.getModifiers()))
+                        .filter(method -> !method.getName().equals("client"))
                         .map(Method::toGenericString))
                 .isNotEmpty()
                 .noneMatch(signature -> signature.matches(".*(software\\.amazon|picocli|io\\.etcd|\\.internal\\.).*"));
