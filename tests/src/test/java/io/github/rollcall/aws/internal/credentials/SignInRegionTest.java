@@ -1,9 +1,11 @@
 package io.github.rollcall.aws.internal.credentials;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.SignInServices;
+import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -115,6 +117,23 @@ class SignInRegionTest {
 
         assertThat(regions(source("[default]", LOGIN, "region = " + ofProfile), ofCall))
                 .containsExactly(requests.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', <html>, 69", "AccessDeniedException, {\"error\": \"INSUFFICIENT_PERMISSIONS\"}, 77"})
+    void aBlockedRegionOfTheProfileMattersOnlyIfTheRegionOfTheCallFailsToo(String error, String body, int exit)
+            throws IOException {
+        otherRegions.fail("/v1/token", new SignInServices.Response(403, error, body));
+        CredentialSource source = source("[default]", LOGIN, "region = us-west-2");
+        issuer.login(home.resolve(".aws/login/cache"), EXPIRED);
+        assertThat(regions(source, ISSUING_REGION)).containsExactly("us-west-2", ISSUING_REGION);
+
+        issuer.login(home.resolve(".aws/login/cache"), EXPIRED);
+        issuer.endSessions();
+        assertThatThrownBy(() -> regions(source, ISSUING_REGION))
+                .hasMessageNotContaining("run: aws login")
+                .isInstanceOfSatisfying(
+                        RollcallException.class, e -> assertThat(e.exit()).isEqualTo(exit));
     }
 
     @Test

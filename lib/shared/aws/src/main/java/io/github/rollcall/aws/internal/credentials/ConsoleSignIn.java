@@ -80,12 +80,13 @@ record ConsoleSignIn(StsClients clients, SignInToken token, Optional<Setting> pr
         try {
             return redeemIn(profileRegion.map(Setting::value).filter(IS_REGION));
         } catch (RollcallException e) {
-            if (e.isTransient() || lacksPermission(e)) {
-                throw e;
-            }
             // AWS_REGION or --region may have overridden the profile during the sign-in too.
             Log.of("credentials").debug("trying the region of the call: " + e.problem());
-            return redeemIn(Optional.empty());
+            try {
+                return redeemIn(Optional.empty());
+            } catch (RollcallException second) {
+                throw e.isTransient() || lacksPermission(e) ? e : second;
+            }
         }
     }
 
