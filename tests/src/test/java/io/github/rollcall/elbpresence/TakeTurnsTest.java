@@ -290,6 +290,22 @@ class TakeTurnsTest {
         assertThat(api.state(ID)).isEqualTo(state);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', 69, HEALTHY", "--elb old, 0, DRAINING", "--linger 10s, 0, DRAINING"})
+    void aStopInAnOutageIsNotLeftToAUnitThatLacksTheArgumentsOfADropIn(String added, int exitCode, State state) {
+        api.with(ID, LATER);
+        aws.classic("old").with(ID, LATER);
+        supervisor = tool -> new ShippedUnit(root).runsWithOptions(tool, TURNS);
+        aws.down(ofSeconds(70));
+        Run run = serve("--drain-timeout 60s --leave-on spot,scale-in " + TURNS + " " + added);
+
+        run.signal();
+        time.sleep(ofMinutes(3));
+
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+        assertThat(api.state(ID)).isEqualTo(state);
+    }
+
     @Test
     void afterThreeFailedDeregistrationsARestartStaysWhereItHasNotLeft() {
         api.with(EARLIER);

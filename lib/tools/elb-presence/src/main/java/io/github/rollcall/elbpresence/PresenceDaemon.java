@@ -193,7 +193,7 @@ final class PresenceDaemon implements Participant {
                         this::start,
                         text -> turnWait = Optional.of(text));
                 turn = wait.run();
-            } else if (systemd.deregistersAfterFailure() && !period.isOver() && isAwsFailing()) {
+            } else if (systemd.deregistersAfterFailure(timing.arguments()) && !period.isOver() && isAwsFailing()) {
                 log.warn(
                         "AWS is failing, so the instance stays registered; the unit deregisters it unless this is a restart");
                 lowestExitCode.accumulateAndGet(ExitCode.UNAVAILABLE, Math::max);
