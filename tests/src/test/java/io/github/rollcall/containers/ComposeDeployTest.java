@@ -114,7 +114,7 @@ class ComposeDeployTest {
         ToolRunner.Run run = deploy(0).run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err()).doesNotContain("deploy.sh: ");
+        assertThat(ComposeProject.messages(run)).isEmpty();
         List<String> deployed = all();
         assertThat(deployed).hasSize(1).doesNotContainAnyElementsOf(old);
         assertThat(docker.docker("diff", deployed.get(0))).contains("A /hooked");
@@ -166,7 +166,7 @@ class ComposeDeployTest {
             Files.createFile(gate.resolve("open"));
 
             assertThat(run.exit()).as("%s", run).isZero();
-            assertThat(run.err()).doesNotContain("deploy.sh: ");
+            assertThat(ComposeProject.messages(run)).isEmpty();
         }
         assertThat(all()).hasSize(1).doesNotContainAnyElementsOf(old).isEqualTo(healthy());
     }
@@ -195,7 +195,7 @@ class ComposeDeployTest {
         ToolRunner.Run run = deploy(0).env("COMPOSE_REMOVE_ORPHANS", "true").run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-        assertThat(run.err().lines().filter(line -> line.startsWith("deploy.sh: ")))
+        assertThat(ComposeProject.messages(run))
                 .singleElement()
                 .asString()
                 .endsWith("docker compose run --rm --no-deps migrate");
@@ -216,7 +216,7 @@ class ComposeDeployTest {
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(data).isEmptyDirectory();
-        assertThat(run.err().lines().filter(line -> line.startsWith("deploy.sh: ")))
+        assertThat(ComposeProject.messages(run))
                 .singleElement()
                 .asString()
                 .contains("warning", "pre_start")

@@ -1,5 +1,6 @@
 package io.github.rollcall.containers;
 
+import static io.github.rollcall.containers.ComposeProject.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -105,10 +106,6 @@ class ComposeFilesTest {
                 .filter(line -> line.startsWith("COMPOSE_FILE="))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static List<String> messages(Run run) {
-        return run.err().lines().filter(line -> line.startsWith("deploy.sh: ")).toList();
     }
 
     @Test

@@ -84,6 +84,15 @@ final class ComposeProject {
         return run.out().strip();
     }
 
+    /** Returns the messages of deploy.sh, except the one that every host without the lbmanager unit gets. */
+    static List<String> messages(ToolRunner.Run run) {
+        return run.err()
+                .lines()
+                .filter(line -> line.startsWith("deploy.sh: "))
+                .filter(line -> !line.endsWith("not verified: that needs root, and the lbmanager unit on this host"))
+                .toList();
+    }
+
     /** Returns examples/compose/deploy.sh for this project. */
     ToolRunner deploy(String service) {
         return inProject(ToolRunner.command(EXAMPLE.resolve("deploy.sh").toString(), service));
