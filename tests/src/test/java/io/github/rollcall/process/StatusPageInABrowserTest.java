@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.process.Status.Level;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -50,7 +53,8 @@ class StatusPageInABrowserTest {
     @BeforeEach
     void start() throws IOException {
         browser.reset();
-        serve(0);
+        // The kernel could give an ephemeral port to another socket while the server is stopped.
+        serve(Servers.freePort());
     }
 
     private void serve(int port) throws IOException {
@@ -99,7 +103,8 @@ class StatusPageInABrowserTest {
     /** As of a proxy before a daemon that restarts; a browser asks for no events after that. */
     private static void awaitARefusal(int port) throws IOException {
         CompletableFuture<Void> asked = new CompletableFuture<>();
-        HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+        HttpServer proxy = await().ignoreException(BindException.class)
+                .until(() -> HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0), Objects::nonNull);
         proxy.createContext("/events", request -> {
             request.sendResponseHeaders(502, -1);
             request.close();
