@@ -12,25 +12,7 @@ record ShippedUnit(Path root) {
     private static final String INVOCATION = "a1";
 
     SimulatedPresence runs(SimulatedPresence tool) {
-        return runsWithOptions(tool, String.join(" ", tool.timing().arguments()));
-    }
-
-    /** The settings file has these options. Any other argument of the tool comes from a drop-in. */
-    SimulatedPresence runsWithOptions(SimulatedPresence tool, String options) {
-        tool.timing()
-                .readEnvironment(Map.of(
-                        "INVOCATION_ID",
-                        INVOCATION,
-                        "STATE_DIRECTORY",
-                        root.toString(),
-                        "OPTIONS",
-                        options,
-                        "ROLLCALL_DRAIN_TIMEOUT",
-                        "60s",
-                        "LEAVE_ON",
-                        "spot,scale-in",
-                        "ROLLCALL_AFTER_FAILURE",
-                        "deregister"));
+        tool.timing().readEnvironment(Map.of("INVOCATION_ID", INVOCATION, "STATE_DIRECTORY", root.toString()));
         tool.timing().fileSystemRoot = root;
         return tool;
     }

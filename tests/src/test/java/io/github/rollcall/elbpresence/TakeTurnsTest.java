@@ -268,42 +268,15 @@ class TakeTurnsTest {
     }
 
     /** The daemon has started during the outage, so it is not ready. AWS returns soon after the signal. */
-    @ParameterizedTest
-    @CsvSource({
-        "ServiceUnavailable, true, --take-turns, 69, HEALTHY",
-        "ServiceUnavailable, true, --take-turns --termination-hook drain, 69, HEALTHY",
-        "ServiceUnavailable, false, --take-turns, 0, DRAINING",
-        "ServiceUnavailable, true, --soft-drain, 0, DRAINING",
-        "Throttling, true, --take-turns, 0, DRAINING"
-    })
-    void aFurtherStopInAnOutageIsLeftToAUnitThatCanDeregister(
-            String error, boolean isShipped, String option, int exitCode, State state) {
+    @Test
+    void aDaemonThatIsNotReadyDeregistersAfterAShortOutage() {
         api.with(ID, LATER);
-        supervisor = isShipped ? new ShippedUnit(root)::runs : supervisor;
-        aws.fail(StrictAws.ANY, error, ofSeconds(70));
-        Run run = serve(option + " --target-group api");
-
-        run.signal();
-        time.sleep(exitCode == 69 ? ofSeconds(2) : ofMinutes(3));
-
-        assertThat(run.exitCode()).isEqualTo(exitCode);
-        assertThat(api.state(ID)).isEqualTo(state);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"'', 69, HEALTHY", "--elb old, 0, DRAINING", "--linger 10s, 0, DRAINING"})
-    void aStopInAnOutageIsNotLeftToAUnitThatLacksTheArgumentsOfADropIn(String added, int exitCode, State state) {
-        api.with(ID, LATER);
-        aws.classic("old").with(ID, LATER);
-        supervisor = tool -> new ShippedUnit(root).runsWithOptions(tool, TURNS);
+        supervisor = new ShippedUnit(root)::runs;
         aws.down(ofSeconds(70));
-        Run run = serve("--drain-timeout 60s --leave-on spot,scale-in " + TURNS + " " + added);
 
-        run.signal();
-        time.sleep(ofMinutes(3));
+        restart(TURNS);
 
-        assertThat(run.exitCode()).isEqualTo(exitCode);
-        assertThat(api.state(ID)).isEqualTo(state);
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
     }
 
     @Test

@@ -76,18 +76,14 @@ class TakeTurnsBootTest extends TurnScene {
     /** Only the reads fail, so any deregistration would take effect. */
     @Test
     @Tag(Tier.LONG)
-    void whileAwsFailsEveryRestartStaysRegisteredAndAStopDeregisters() throws IOException {
+    void whileAwsFailsARestartStaysRegisteredAndAStopDeregisters() throws IOException {
         Host host = boot("192.0.2.10", WebScene.UNIT, "nginx");
         aws.unavailable("DescribeTargetHealth", AwsProxy.ALWAYS);
-        Runnable awaitFailingDaemon =
-                () -> host.guest().eventually("the new daemon has failed to read", () -> host.guest()
-                        .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(host.unit(), "InvocationID"))
-                        .contains("server error"));
 
         assertThat(host.stopBy("systemctl restart nginx")).contains("no longer waits for its turn");
-        awaitFailingDaemon.run();
-        assertThat(host.stopBy("systemctl restart nginx")).contains("unless this is a restart");
-        awaitFailingDaemon.run();
+        host.guest().eventually("the new daemon has failed to read", () -> host.guest()
+                .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(host.unit(), "InvocationID"))
+                .contains("server error"));
         assertThat(aws.calls("DeregisterTargets")).isZero();
         assertThat(status()).isEqualTo(200);
 

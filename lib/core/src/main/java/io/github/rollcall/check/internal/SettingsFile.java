@@ -27,7 +27,6 @@ final class SettingsFile {
             "ETCDCTL_KEY",
             "ETCDCTL_PASSWORD",
             "ETCDCTL_USER",
-            "ROLLCALL_AFTER_FAILURE",
             "ROLLCALL_BACKUP_URL",
             "ROLLCALL_HOME",
             "ROLLCALL_JAVA_OPTIONS",

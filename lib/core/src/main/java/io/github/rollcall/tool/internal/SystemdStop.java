@@ -3,8 +3,6 @@ package io.github.rollcall.tool.internal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -28,7 +26,6 @@ public final class SystemdStop {
     private final SystemdNotifier notifier;
     private final Optional<String> invocation;
     private final Path root;
-    private final Map<String, String> environment;
 
     /** Creates the view of a process with these variables and this root folder. Outside systemd, no stop has a mark. */
     public SystemdStop(SystemdNotifier notifier, Map<String, String> environment, Path root) {
@@ -36,21 +33,6 @@ public final class SystemdStop {
         this.invocation =
                 Optional.ofNullable(environment.get("INVOCATION_ID")).filter(id -> id.matches("\\p{XDigit}+"));
         this.root = root;
-        this.environment = environment;
-    }
-
-    /**
-     * Returns true if the unit itself deregisters the instance when a daemon with these arguments exits with 69 in a final stop. The
-     * unit's command knows only the variables, so it would miss a target or a region that a drop-in has added to {@code ExecStart=}.
-     */
-    public boolean deregistersAfterFailure(List<String> arguments) {
-        List<String> known = new ArrayList<>(List.of("--drain-timeout", "--leave-on"));
-        for (String variable : List.of("ROLLCALL_DRAIN_TIMEOUT", "LEAVE_ON", "OPTIONS")) {
-            known.addAll(List.of(environment.getOrDefault(variable, "").split("\\s+", -1)));
-        }
-        return canBeFinal()
-                && "deregister".equals(environment.get("ROLLCALL_AFTER_FAILURE"))
-                && known.containsAll(arguments);
     }
 
     /** Returns true if this process runs in a unit. */

@@ -58,11 +58,6 @@ record Failure(RollcallException why, Failure.Kind kind, @Nullable Instant retry
         return new Failure(why, Kind.RETRIED, null);
     }
 
-    /** Returns true if AWS is down or too slow. Throttling does not count, because a large fleet causes it. */
-    boolean isOutage() {
-        return why.isTransient() && !AwsErrors.isThrottling(why) && !AwsErrors.isAboutMembers(why);
-    }
-
     String message() {
         return String.valueOf(why.getMessage());
     }

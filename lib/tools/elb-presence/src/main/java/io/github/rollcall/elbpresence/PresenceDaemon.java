@@ -41,7 +41,7 @@ final class PresenceDaemon implements Participant {
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
     private final Wakeup wakeup;
-    private final AtomicInteger lowestExitCode = new AtomicInteger(ExitCode.OK);
+    private final AtomicInteger internalErrorCode = new AtomicInteger(ExitCode.OK);
     private final Threads threads = new Threads(this::internalError);
     private volatile List<? extends Activity> activities;
     private volatile Optional<SupervisedCommand> command = Optional.empty();
@@ -180,32 +180,19 @@ final class PresenceDaemon implements Participant {
         try {
             // systemd skips ExecStop= for a unit that is still starting, so its stop would look like a restart.
             boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
-            if (!timing.takeTurns || shutdown.signal().isEmpty()) {
-                return;
-            }
-            SystemdStop systemd = new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot);
-            if (isReady) {
+            if (timing.takeTurns && isReady && shutdown.signal().isPresent()) {
                 TurnWait wait = new TurnWait(
                         targets,
                         timing,
-                        systemd,
+                        new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot),
                         period.orUntil(() -> !isServing()),
                         this::start,
                         text -> turnWait = Optional.of(text));
                 turn = wait.run();
-            } else if (systemd.deregistersAfterFailure(timing.arguments()) && !period.isOver() && isAwsFailing()) {
-                log.warn(
-                        "AWS is failing, so the instance stays registered; the unit deregisters it unless this is a restart");
-                lowestExitCode.accumulateAndGet(ExitCode.UNAVAILABLE, Math::max);
-                turn = Optional.of(new TurnWait.Turn(Set.copyOf(targets), Set.of()));
             }
         } finally {
             turnWait = Optional.empty();
         }
-    }
-
-    private boolean isAwsFailing() {
-        return activities.stream().map(Activity::failure).allMatch(failure -> failure != null && failure.isOutage());
     }
 
     @Override
@@ -257,12 +244,12 @@ final class PresenceDaemon implements Participant {
             command.ifPresent(running -> running.stop(code));
             return code;
         }
-        int code = Math.max(departureCode, lowestExitCode.get());
+        int code = Math.max(departureCode, internalErrorCode.get());
         return command.map(running -> running.stop(code)).orElse(code);
     }
 
     private void internalError(Throwable error) {
-        lowestExitCode.set(Tool.internalError(log, error));
+        internalErrorCode.set(Tool.internalError(log, error));
         shutdown.request("internal error");
     }
 }

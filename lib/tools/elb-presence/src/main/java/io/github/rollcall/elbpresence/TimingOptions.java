@@ -6,16 +6,13 @@ import io.github.rollcall.tool.StartupPatience;
 import io.github.rollcall.tool.internal.UnitDefault;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The timeouts and intervals of elb-presence. Use it as a {@code @Mixin}. */
 @NullMarked
@@ -79,9 +76,6 @@ public final class TimingOptions extends OptionGroup {
 
     Duration reassertInterval = NEVER;
 
-    @Spec
-    private @Nullable CommandSpec spec;
-
     /** Creates the options with their defaults. */
     public TimingOptions() {}
 
@@ -117,11 +111,6 @@ public final class TimingOptions extends OptionGroup {
     /** Returns the variables that systemd has set. */
     Map<String, String> variables() {
         return environment();
-    }
-
-    /** Returns the arguments of the whole command. */
-    List<String> arguments() {
-        return spec == null ? List.of() : spec.commandLine().getParseResult().originalArgs();
     }
 
     /** Returns the rules for leaving. A termination hook covers the drain even without {@code --drain-timeout}. */
