@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts one host on a simulated clock. The signal comes 14 seconds before an odd slot. */
@@ -247,13 +246,14 @@ class TakeTurnsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"DOWN", "SLOW"})
-    void afterThreeFailedOrLateReadsARestartStaysRegistered(Outage outage) {
+    @ValueSource(booleans = {true, false})
+    void afterFourFailedReadsARestartStaysRegistered(boolean hangs) {
         api.with(EARLIER);
 
-        String log = restartInShippedUnit(TURNS, run -> outage.begin(aws, ofMinutes(60)));
+        String log = restartInShippedUnit(
+                TURNS, run -> aws.down(ofMinutes(60)).slow(ofMinutes(hangs ? 5 : 0), ofMinutes(60)));
 
-        assertThat(secondsUntilExit()).isBetween(29L, 34L);
+        assertThat(secondsUntilExit()).isBetween(44L, 49L);
         assertThat(aws.calls(DEREGISTER)).isEmpty();
         assertThat(log).contains("warning: AWS is failing", "stays registered").doesNotContain("no other host");
     }
@@ -264,7 +264,7 @@ class TakeTurnsTest {
 
         restartInShippedUnit(TURNS + " --termination-hook drain --leave-on scale-in", run -> aws.down(ofMinutes(60)));
 
-        assertThat(secondsUntilExit()).isBetween(29L, 34L);
+        assertThat(secondsUntilExit()).isBetween(44L, 49L);
     }
 
     /** The daemon has started during the outage, so it is not ready. AWS returns soon after the signal. */
@@ -280,21 +280,21 @@ class TakeTurnsTest {
     }
 
     @Test
-    void afterThreeFailedDeregistrationsARestartStaysWhereItHasNotLeft() {
+    void afterFourFailedDeregistrationsARestartStaysWhereItHasNotLeft() {
         api.with(EARLIER);
         Balancer old = aws.classic("old").with(EARLIER);
 
         String log = restartInShippedUnit(
                 TURNS + " --elb old", run -> aws.fail(DEREGISTER, "ServiceUnavailable", ofMinutes(60)));
 
-        assertThat(aws.calls(DEREGISTER)).hasSize(3);
+        assertThat(aws.calls(DEREGISTER)).hasSize(4);
         assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
         assertThat(old.state(ID)).isEqualTo(State.DRAINING);
         assertThat(log).containsOnlyOnce("stays registered");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"throttled reads", "throttled changes", "two failures at a time", "slow day"})
+    @ValueSource(strings = {"throttled reads", "throttled changes", "two failures at a time", "slow day", "short failure"})
     void aRestartStillDrainsOnABadDay(String day) {
         api.with(LATER);
 
@@ -302,7 +302,8 @@ class TakeTurnsTest {
             switch (day) {
                 case "throttled reads" -> aws.throttle(HEALTH, ofMinutes(3));
                 case "throttled changes" -> aws.throttle(DEREGISTER, ofMinutes(3));
-                case "slow day" -> aws.slow(Duration.ofMillis(2_500), ofMinutes(3));
+                case "slow day" -> Outage.SLOW.begin(aws, ofMinutes(3));
+                case "short failure" -> aws.down(ofSeconds(35));
                 default -> {
                     aws.slow(ofSeconds(5), ofSeconds(1));
                     time.after(ofSeconds(20), () -> aws.fail(HEALTH, "ServiceUnavailable", 2));
@@ -324,14 +325,48 @@ class TakeTurnsTest {
 
     /** Each host sees a healthy peer, and all waits expire in the same second. */
     @Test
-    void aKnownRestartStaysRegisteredEverywhereAtTheExpiry() {
+    void aKnownRestartStaysRegisteredIfAwsIsSlowUntilTheExpiry() {
         api.with(LATER);
-        aws.targetGroup("shared").with(EARLIER);
 
-        String log = restartInShippedUnit(TURNS + ",shared", run -> {});
+        String log = restartInShippedUnit(TURNS, run -> Outage.SLOW.begin(aws, ofMinutes(60)));
 
         assertThat(aws.calls(DEREGISTER)).isEmpty();
         assertThat(log).contains("warning: the wait for its turn has expired");
+    }
+
+    @Test
+    void aSlowAwsDoesNotHoldARepairIfNoHostIsHealthy() {
+        restartInShippedUnit(TURNS, run -> {
+            failEverywhere(api);
+            Outage.SLOW.begin(aws, ofMinutes(60));
+        });
+
+        assertThat(secondsUntilExit()).isLessThan(40);
+        assertThat(aws.calls(DEREGISTER)).isEmpty();
+    }
+
+    @Test
+    void whileAwsWorksAnExpiredRestartDrainsInATargetThatHasAnotherHealthyHost() {
+        api.with(LATER).failHealthChecks(LATER);
+        Balancer shared = aws.targetGroup("shared").with(EARLIER);
+
+        restartInShippedUnit(TURNS + ",shared", run -> {});
+
+        assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
+        assertThat(shared.state(ID)).isEqualTo(State.DRAINING);
+    }
+
+    @Test
+    void aStopThatMayBeFinalGetsATurnWhileAPeerIsInitial() {
+        api.with(LATER);
+
+        String log = restart(TURNS, run -> {
+            aws.stallRegistrations(ofMinutes(60));
+            api.register(new Member("i-8", null)).register(new Member("i-9", null));
+        });
+
+        assertThat(log).doesNotContain("expired");
+        assertThat(api.state(ID)).isEqualTo(State.DRAINING);
     }
 
     @Test

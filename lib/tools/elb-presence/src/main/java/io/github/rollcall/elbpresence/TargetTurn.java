@@ -11,10 +11,11 @@ import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** One target while the host waits for its turn. It reads the members, and applies {@link TurnRule}. Thread-safe. */
@@ -29,15 +30,17 @@ final class TargetTurn {
     }
 
     /** The failures of each request are counted separately, because changes can fail while reads work. */
-    enum Request {
+    private enum Request {
         READ,
         DEREGISTRATION
     }
 
-    /** For reads, these are the one at the signal and those of two slots. */
-    private static final int FAILURES_OF_OUTAGE = 3;
+    /** The read at the signal and those of three slots span at least 30 seconds. */
+    private static final int FAILURES_OF_OUTAGE = 4;
 
-    private final Map<Request, Integer> failuresInARow = new EnumMap<>(Request.class);
+    /** A request counts as failed until AWS responds, because it may hang. A late response still ends the series. */
+    private final Map<Request, Integer> failuresInARow = new ConcurrentHashMap<>();
+
     private final Target target;
     private final Duration linger;
     private Seen seen = Seen.NOTHING;
@@ -59,7 +62,7 @@ final class TargetTurn {
     /** Sends one request, and returns its verdict for the slot. */
     Verdict read(long slot, Reserve reserve) {
         try {
-            MemberListing listing = SingleAttempt.of(target::listing);
+            MemberListing listing = send(Request.READ, target::listing);
             return judge(Hosts.of(Objects.requireNonNull(target.member()).id(), listing), slot, reserve);
         } catch (RollcallException e) {
             return failed(e);
@@ -94,7 +97,7 @@ final class TargetTurn {
     /** Sends one request to deregister the host. */
     Departure deregister(Period period) {
         try {
-            return SingleAttempt.of(() -> target.deregister(period)) ? Departure.ACCEPTED : Departure.POSTPONED;
+            return send(Request.DEREGISTRATION, () -> target.deregister(period)) ? Departure.ACCEPTED : Departure.POSTPONED;
         } catch (RollcallException e) {
             return notDeregistered(e);
         }
@@ -107,27 +110,33 @@ final class TargetTurn {
         return isServing ? Departure.POSTPONED : Departure.REFUSED;
     }
 
-    /** Counts a request that has not responded in time. */
-    synchronized void countLate(Request request) {
+    private <T> T send(Request request, Supplier<T> call) {
         failuresInARow.merge(request, 1, Integer::sum);
-    }
-
-    /** Counts the latest response. Throttling neither extends nor ends a series of failures, because a large fleet causes it. */
-    synchronized void countResponse(Request request) {
-        if (failure.isEmpty() || isLasting(failure.get())) {
+        try {
+            T response = SingleAttempt.of(call);
             failuresInARow.remove(request);
-        } else if (!AwsErrors.isThrottling(failure.get())) {
-            failuresInARow.merge(request, 1, Integer::sum);
+            return response;
+        } catch (RollcallException e) {
+            // Throttling is not an outage, because a large fleet causes it.
+            if (isLasting(e) || AwsErrors.isThrottling(e)) {
+                failuresInARow.remove(request);
+            }
+            throw e;
         }
     }
 
-    synchronized boolean isAwsFailing() {
+    boolean isAwsFailing() {
         return failuresInARow.values().stream().anyMatch(count -> count >= FAILURES_OF_OUTAGE);
     }
 
-    /** Returns true if the last read has shown no other healthy host, or has failed for a reason that may pass. */
-    synchronized boolean mayHaveNoOtherHealthyHost() {
-        return latest.map(hosts -> hosts.otherHealthy() == 0)
+    /** Returns true if the last response, which may have been late, has shown no healthy host. */
+    synchronized boolean hasNoHealthyHost() {
+        return latest.filter(Hosts::isOutage).isPresent();
+    }
+
+    /** Returns true if the last read has shown too few other healthy hosts, or has failed for a reason that may pass. */
+    synchronized boolean mayLack(Reserve reserve) {
+        return latest.map(hosts -> hosts.otherHealthy() < seen.needed(reserve, hosts))
                 .orElseGet(() -> failure.filter(TargetTurn::isLasting).isEmpty());
     }
 

@@ -46,7 +46,9 @@ final class TurnRule {
     enum Reserve {
         HALF,
         /** The other hosts may never return. If all hosts waited for them, they would leave together at the expiry. */
-        ONE
+        ONE,
+        /** Half of the hosts stay while AWS has not finished a registration, because this host might not return either. */
+        ONE_UNLESS_INITIAL
     }
 
     enum Verdict {
@@ -96,7 +98,7 @@ final class TurnRule {
         }
 
         /** A host whose health is unknown may be serving. */
-        private boolean isOutage() {
+        boolean isOutage() {
             return isOwnUnhealthy() && otherHealthy() == 0 && !states.containsValue(State.UNKNOWN);
         }
 
@@ -124,9 +126,11 @@ final class TurnRule {
                     hasOtherHosts || hosts.states.keySet().stream().anyMatch(id -> !id.equals(hosts.own)));
         }
 
-        /** Returns how many hosts must stay in service. If AWS has not finished a registration, this host might not return either. */
+        /** Returns how many hosts must stay in service. */
         int needed(Reserve reserve, Hosts hosts) {
-            return reserve == Reserve.ONE && !hosts.states.containsValue(State.INITIAL) ? 1 : Math.max(1, size / 2);
+            boolean needsHalf = reserve == Reserve.HALF
+                    || (reserve == Reserve.ONE_UNLESS_INITIAL && hosts.states.containsValue(State.INITIAL));
+            return needsHalf ? Math.max(1, size / 2) : 1;
         }
     }
 

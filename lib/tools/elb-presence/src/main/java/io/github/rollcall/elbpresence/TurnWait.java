@@ -1,7 +1,6 @@
 package io.github.rollcall.elbpresence;
 
 import io.github.rollcall.elbpresence.TargetTurn.Departure;
-import io.github.rollcall.elbpresence.TargetTurn.Request;
 import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
 import io.github.rollcall.lifecycle.internal.Period;
@@ -59,6 +58,8 @@ final class TurnWait {
     private final Instant expiry;
     private final Set<Target> deregistered = new LinkedHashSet<>();
     private String shown = "";
+    private int slots;
+    private int lateSlots;
 
     /**
      * Creates a wait that begins now.
@@ -98,7 +99,8 @@ final class TurnWait {
                         .plus(SERVER_STOP),
                 period.timeline());
         // This read also finds a peer that leaves in the first slot, and is no longer listed afterwards.
-        Optional<Turn> turn = turnInOutage(read(0));
+        read(0);
+        Optional<Turn> turn = turnInOutage();
         if (turn.isEmpty()) {
             show("half of the hosts must stay in service");
         }
@@ -121,28 +123,17 @@ final class TurnWait {
     private Map<TargetTurn, Verdict> read(long slot) {
         Map<TargetTurn, Verdict> verdicts = startForEach(targets, target -> target.read(slot, reserve()));
         period.await(() -> verdicts.size() == targets.size(), TurnRule.WINDOW);
-        count(Request.READ, targets, verdicts.keySet());
         return verdicts;
-    }
-
-    private static void count(Request request, List<TargetTurn> asked, Set<TargetTurn> responded) {
-        for (TargetTurn target : asked) {
-            if (responded.contains(target)) {
-                target.countResponse(request);
-            } else {
-                target.countLate(request);
-            }
-        }
     }
 
     /**
      * If no target has a healthy host, a wait or a drain would only delay the repair. A stop that may be final must still deregister
      * and drain, because a load balancer without healthy targets can send requests to all of them.
      */
-    private Optional<Turn> turnInOutage(Map<TargetTurn, Verdict> verdicts) {
+    private Optional<Turn> turnInOutage() {
         if (period.isOver()
                 || !systemd.isRestart()
-                || !targets.stream().allMatch(target -> verdicts.get(target) == Verdict.OUTAGE)) {
+                || !targets.stream().allMatch(TargetTurn::hasNoHealthyHost)) {
             return Optional.empty();
         }
         log.info("no host is healthy, so the restart does not wait for a turn or a drain");
@@ -162,7 +153,11 @@ final class TurnWait {
             return Optional.empty();
         }
         Map<TargetTurn, Verdict> verdicts = read(slot);
-        return turnInOutage(verdicts).or(() -> turnInSlot(verdicts, begin)).or(this::turnWithoutAws);
+        slots++;
+        if (!now().isBefore(begin.plus(TurnRule.WINDOW))) {
+            lateSlots++;
+        }
+        return turnInOutage().or(() -> turnInSlot(verdicts, begin)).or(this::turnWithoutAws);
     }
 
     /** The restart may be a repair, and AWS may fail for hours. */
@@ -172,7 +167,7 @@ final class TurnWait {
             return Optional.empty();
         }
         log.warn(
-                "AWS is failing or too slow, so the restart no longer waits for its turn",
+                "AWS is failing, so the restart no longer waits for its turn",
                 "target",
                 failing.get(0).target().label(),
                 "after",
@@ -203,7 +198,6 @@ final class TurnWait {
     private Optional<Set<Target>> deregister(List<TargetTurn> leaving) {
         Map<TargetTurn, Departure> results = startForEach(leaving, target -> target.deregister(period));
         period.await(() -> results.size() == leaving.size(), TurnRule.SLOT);
-        count(Request.DEREGISTRATION, leaving, results.keySet());
         Set<Target> accepted = asSet(where(target -> results.get(target) == Departure.ACCEPTED));
         deregistered.addAll(accepted);
         List<TargetTurn> postponed = leaving.stream()
@@ -233,10 +227,10 @@ final class TurnWait {
                 "the wait for its turn has expired; restarting although requests may fail: " + describe(targets),
                 "after",
                 period.since(start));
-        // Hosts that began to wait together also expire together, so none of them can rely on another.
-        return systemd.isRestart()
+        // If AWS is too slow for any host to get a turn, all waits expire together while every host is healthy.
+        return systemd.isRestart() && lateSlots > slots / 2
                 ? withoutLeaving()
-                : new Turn(asSet(where(TargetTurn::mayHaveNoOtherHealthyHost)), Set.of());
+                : new Turn(asSet(where(target -> target.mayLack(reserve()))), Set.of());
     }
 
     private List<TargetTurn> where(Predicate<TargetTurn> condition) {
@@ -248,7 +242,11 @@ final class TurnWait {
     }
 
     private Reserve reserve() {
-        return period.since(start).compareTo(FULL_RESERVE) < 0 ? Reserve.HALF : Reserve.ONE;
+        if (period.since(start).compareTo(FULL_RESERVE) < 0) {
+            return Reserve.HALF;
+        }
+        // The reserve stays registered at the expiry, so it must be small if the stop may be final.
+        return systemd.isRestart() ? Reserve.ONE_UNLESS_INITIAL : Reserve.ONE;
     }
 
     private String describe(List<TargetTurn> some) {
