@@ -307,7 +307,7 @@ class SignInTest extends SignInScene {
         calls.clear();
         metadata.close();
 
-        assertFails(probe.args("--profile", "prdo"), 78, "prdo", "no profile of that name");
+        assertFails(probe.args("--profile", "prdo"), 69, "prdo", "no profile of that name");
         // These keys need no profile, so a daemon must keep waiting for the metadata service.
         assertFails(probe.env("AWS_PROFILE", "prdo"), 69, "prdo", "no profile of that name");
         assertThat(assertFails(probe.args("--profile", "session"), 69, "metadata"))

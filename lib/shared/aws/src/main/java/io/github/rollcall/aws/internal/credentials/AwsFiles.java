@@ -108,16 +108,11 @@ public final class AwsFiles {
                 + names();
     }
 
-    /**
-     * Names the selected profile in a failure to find the region, if that profile does not exist. The exit code changes only for
-     * {@code --profile}, because keys in variables work without the profile of {@code AWS_PROFILE}.
-     */
+    /** Names the selected profile in a failure to find the region, if that profile does not exist. The exit code stays the same. */
     public RollcallException explainMissingRegion(RollcallException failure) {
         return selection()
                 .filter(name -> unreadable.isEmpty() && profile(name.value()).isEmpty())
-                .map(name -> environment.profileOption().isPresent()
-                        ? new RollcallException(ExitCode.CONFIG, missing(name))
-                        : Diagnosis.prefixed(missing(name), failure))
+                .map(name -> Diagnosis.prefixed(missing(name), failure))
                 .orElse(failure);
     }
 
