@@ -62,7 +62,7 @@ class CredentialProcessTerminalTest extends AwsScene {
     }
 
     @Test
-    void aJobThatRedirectsItsStderrHasNoOperator() throws IOException {
+    void aJobThatRedirectsItsStderrShowsNoMessagesOfTheProcess() throws IOException {
         assertThat(shown(onATerminal(tool("echo chatter >&2"), "set -o pipefail; \"$@\" 2>&1 | cat")))
                 .contains("not found")
                 .doesNotContain("chatter");
@@ -75,8 +75,8 @@ class CredentialProcessTerminalTest extends AwsScene {
 
     @Test
     @Tag(Tier.LONG)
-    void theOperatorHasTimeForTheBrowser() throws IOException {
-        assertThat(shown(onATerminal(tool("sleep 45"), "\"$@\""))).contains("not found");
+    void theOperatorHasTimeForTheBrowserEvenIfStderrIsRedirected() throws IOException {
+        assertThat(shown(onATerminal(tool("sleep 45"), "set -o pipefail; \"$@\" 2>&1 | cat"))).contains("not found");
     }
 
     @Test

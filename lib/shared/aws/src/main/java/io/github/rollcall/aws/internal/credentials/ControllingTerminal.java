@@ -18,12 +18,8 @@ final class ControllingTerminal {
 
     private ControllingTerminal() {}
 
-    /** Returns true if somebody can respond to a prompt. A job under {@code ssh -t} or in CI also has a terminal, but redirects stderr. */
-    static boolean hasOperator() {
-        return isInForeground() && isStandardError();
-    }
-
-    private static boolean isStandardError() {
+    /** Returns true if stderr is a terminal. A job under {@code ssh -t} or in CI redirects it, and its terminal may be logged. */
+    static boolean isStandardError() {
         try {
             Process test = new ProcessBuilder("/bin/sh", "-c", "test -t 2 && echo yes")
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -36,7 +32,7 @@ final class ControllingTerminal {
     }
 
     /** Returns true if this process has a terminal, and belongs to the process group that may read it. */
-    private static boolean isInForeground() {
+    static boolean isInForeground() {
         try {
             new FileInputStream(DEVICE).close();
             if (Files.exists(STATUS)) {

@@ -32,7 +32,7 @@ final class CredentialProcess {
     /** This command keeps the terminal from suspending the tool if the process uses it from the background. */
     private static final String PREAMBLE = "trap '' TTIN TTOU; ";
 
-    private final boolean hasOperator = ControllingTerminal.hasOperator();
+    private final boolean hasOperator = ControllingTerminal.isInForeground();
     private final CredentialSource.Command source;
     private final Duration limit;
 
@@ -66,7 +66,7 @@ final class CredentialProcess {
     private Process start() {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", PREAMBLE + source.commandLine())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
-        if (hasOperator) {
+        if (hasOperator && ControllingTerminal.isStandardError()) {
             // Its stdin stays empty, because a process may read it to the end. A prompt reads from /dev/tty.
             builder.redirectError(ProcessBuilder.Redirect.INHERIT);
         }
