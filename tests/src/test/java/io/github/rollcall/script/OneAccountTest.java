@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sso.SsoClient;
 import software.amazon.awssdk.services.sso.SsoClientBuilder;
 
@@ -75,6 +76,16 @@ class OneAccountTest {
             assertThat(requests).hasSize(1);
         } finally {
             server.stop(0);
+        }
+    }
+
+    @Test
+    void aClientHasTheRegionOfItsBuilderOrElseOfItsEntryPoint() {
+        SsoClientBuilder builder = SsoClient.builder();
+        try (Rollcall paris = Rollcall.open(VARIABLES); Rollcall ohio = Rollcall.open(VARIABLES, "--region=us-east-2")) {
+            assertThat(List.of(paris.client(builder), ohio.client(builder), ohio.client(builder.region(Region.US_WEST_2))))
+                    .map(client -> client.serviceClientConfiguration().region())
+                    .containsExactly(Region.EU_WEST_3, Region.US_EAST_2, Region.US_WEST_2);
         }
     }
 

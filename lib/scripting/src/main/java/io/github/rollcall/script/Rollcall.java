@@ -285,9 +285,9 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Returns a new synchronous client of the AWS SDK, as in {@code rc.client(Ec2Client.builder())}. The credentials, region, endpoints,
+     * Returns a new synchronous client of the AWS SDK, as in {@code rc.client(Ec2Client.builder())}. The credentials, endpoints,
      * proxy, timeouts and retries of this entry point replace those of the builder, and its override configuration. The client throws
-     * the SDK's own exceptions, and is closed with this entry point.
+     * the SDK's own exceptions, and is closed with this entry point. It uses this entry point's region unless the builder has one.
      */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
         return clients.separate().create(clients.aws(), builder);

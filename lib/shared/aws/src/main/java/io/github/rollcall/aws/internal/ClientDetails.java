@@ -4,6 +4,7 @@ import io.github.rollcall.aws.ProxyVariables;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -18,7 +19,7 @@ public abstract class ClientDetails {
     protected ClientDetails() {}
 
     /** Builds a client of any service with these settings. The library does not keep or use that client. */
-    protected abstract <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(B builder);
+    protected abstract <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(B builder, Optional<String> region);
 
     /** Returns the option, variable or file that names the region, or "the metadata service". */
     protected abstract String regionOrigin();
