@@ -41,6 +41,7 @@ class TwoAccountsTest {
         staging.aws.withoutLimits().account("210987654321");
         production.aws.foreign("i-s1", "i-s2");
         staging.aws.foreign("i-p1", "i-p2");
+        staging.aws.notRunning("i-p1").notRunning("i-p2");
         production.useKey("ASIAPRODUCTION");
         staging.useKey("ASIASTAGING");
     }
@@ -347,6 +348,18 @@ class TwoAccountsTest {
     }
 
     @Test
+    void aRotatedKeyPutsAnInstanceBackWhileEveryReadFails() {
+        Balancer web = web(production, "i-p1", "i-p2");
+        failInProduction("i-p2");
+        production.useKey("ASIAROTATED");
+        production.denyEc2();
+        production.aws.throttle("DescribeInstanceHealth", TIMEOUT.multipliedBy(9));
+
+        assertThat(production.run(rc -> rc.putBack("i-p2", TIMEOUT)).exit()).isEqualTo(75);
+        assertThat(web.registered()).hasSize(2);
+    }
+
+    @Test
     void aRotatedKeyResumesAfterAThrottledLookupOfItsGroup() {
         Balancer api = production.aws.ipTargetGroup("api").with("10.0.0.1", "10.0.0.2");
         failInProduction("10.0.0.2");
@@ -380,7 +393,6 @@ class TwoAccountsTest {
     void aPutBackByNameInTheWrongAccountDoesNotTakeOverTheRecord() throws IOException {
         web(production, "i-p1", "i-p2");
         web(staging, "i-s1");
-        staging.aws.notRunning("i-p2");
         failInProduction("i-p2");
         Map<Path, String> before = records();
         List<Registration> named = List.of(Registration.of("elb/web", "i-p2"));

@@ -87,6 +87,10 @@ record MemberLookup(Balancers balancers, DeregistrationRecords records) {
         Optional<Deregistration> current = records.find(found.key())
                 .filter(call::mayTakeOver)
                 .filter(record -> call != Call.WHILE_OUT || records.isUnfinished(record));
+        if (call == Call.PUT_BACK && current.isPresent() && !isOfThisAccount(current.get())) {
+            // AWS rejects the instance of another account, and the record then stays unchanged.
+            return new ChangedMember(place, current.get().with(call.intent()), Origin.NAMED);
+        }
         return new ChangedMember(
                 place,
                 current.orElse(found).with(call.intent()),

@@ -261,13 +261,7 @@ public final class ScriptRegistrations {
     public void putBack(String instance, Duration timeout) {
         Owner owner = owner(instance, "");
         Traffic traffic = new Traffic(clock, balancers.hosts(), timeout);
-        List<Deregistration> recorded = new ArrayList<>();
-        traffic.forEach(records.recordedFor(owner), record -> record + " was not registered", record -> {
-            if (records.mayResume(record)) {
-                recorded.add(record);
-            }
-        });
-        List<ChangedMember> targets = lookup.targets(List.of(), recorded, Call.PUT_BACK, traffic);
+        List<ChangedMember> targets = lookup.targets(List.of(), notForeign(owner), Call.PUT_BACK, traffic);
         if (targets.isEmpty()) {
             traffic.throwFailures();
             SearchResult found = search(owner, traffic.retry());
@@ -402,10 +396,14 @@ public final class ScriptRegistrations {
                         + balancers.aws().region() + ")" + reminders(owner));
     }
 
-    private String reminders(Owner owner) {
-        List<Deregistration> recorded = records.recordedFor(owner).stream()
+    private List<Deregistration> notForeign(Owner owner) {
+        return records.recordedFor(owner).stream()
                 .filter(record -> records.accountOf(record) != Verdict.FOREIGN)
                 .toList();
+    }
+
+    private String reminders(Owner owner) {
+        List<Deregistration> recorded = notForeign(owner);
         return recorded.isEmpty()
                 ? ""
                 : "; a script took out " + recorded + "; " + recorded.get(0).remedy();
