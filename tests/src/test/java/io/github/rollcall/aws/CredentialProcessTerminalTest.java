@@ -76,7 +76,8 @@ class CredentialProcessTerminalTest extends AwsScene {
     @Test
     @Tag(Tier.LONG)
     void theOperatorHasTimeForTheBrowserEvenIfStderrIsRedirected() throws IOException {
-        assertThat(shown(onATerminal(tool("sleep 45"), "set -o pipefail; \"$@\" 2>&1 | cat"))).contains("not found");
+        assertThat(shown(onATerminal(tool("sleep 45"), "set -o pipefail; \"$@\" 2>&1 | cat")))
+                .contains("not found");
     }
 
     @Test

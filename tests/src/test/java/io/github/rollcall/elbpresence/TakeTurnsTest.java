@@ -294,7 +294,8 @@ class TakeTurnsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"throttled reads", "throttled changes", "two failures at a time", "slow day", "short failure"})
+    @ValueSource(
+            strings = {"throttled reads", "throttled changes", "two failures at a time", "slow day", "short failure"})
     void aRestartStillDrainsOnABadDay(String day) {
         api.with(LATER);
 

@@ -82,8 +82,10 @@ class OneAccountTest {
     @Test
     void aClientHasTheRegionOfItsBuilderOrElseOfItsEntryPoint() {
         SsoClientBuilder builder = SsoClient.builder();
-        try (Rollcall paris = Rollcall.open(VARIABLES); Rollcall ohio = Rollcall.open(VARIABLES, "--region=us-east-2")) {
-            assertThat(List.of(paris.client(builder), ohio.client(builder), ohio.client(builder.region(Region.US_WEST_2))))
+        try (Rollcall paris = Rollcall.open(VARIABLES);
+                Rollcall ohio = Rollcall.open(VARIABLES, "--region=us-east-2")) {
+            assertThat(List.of(
+                            paris.client(builder), ohio.client(builder), ohio.client(builder.region(Region.US_WEST_2))))
                     .map(client -> client.serviceClientConfiguration().region())
                     .containsExactly(Region.EU_WEST_3, Region.US_EAST_2, Region.US_WEST_2);
         }

@@ -300,7 +300,8 @@ public final class AwsClients extends ClientDetails {
 
     /** @hidden */
     @Override
-    protected <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(B builder, Optional<String> region) {
+    protected <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(
+            B builder, Optional<String> region) {
         // AnswerCheck knows only the operations of the tools. It would reject other valid responses, and repeat their
         // requests.
         return AwsErrors.configuring(() -> create(builder, region.orElseGet(this::region), List.of()));

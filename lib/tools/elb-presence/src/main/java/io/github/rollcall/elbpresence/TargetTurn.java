@@ -97,7 +97,9 @@ final class TargetTurn {
     /** Sends one request to deregister the host. */
     Departure deregister(Period period) {
         try {
-            return send(Request.DEREGISTRATION, () -> target.deregister(period)) ? Departure.ACCEPTED : Departure.POSTPONED;
+            return send(Request.DEREGISTRATION, () -> target.deregister(period))
+                    ? Departure.ACCEPTED
+                    : Departure.POSTPONED;
         } catch (RollcallException e) {
             return notDeregistered(e);
         }

@@ -131,9 +131,7 @@ final class TurnWait {
      * and drain, because a load balancer without healthy targets can send requests to all of them.
      */
     private Optional<Turn> turnInOutage() {
-        if (period.isOver()
-                || !systemd.isRestart()
-                || !targets.stream().allMatch(TargetTurn::hasNoHealthyHost)) {
+        if (period.isOver() || !systemd.isRestart() || !targets.stream().allMatch(TargetTurn::hasNoHealthyHost)) {
             return Optional.empty();
         }
         log.info("no host is healthy, so the restart does not wait for a turn or a drain");

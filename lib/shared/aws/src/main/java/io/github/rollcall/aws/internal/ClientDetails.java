@@ -19,7 +19,8 @@ public abstract class ClientDetails {
     protected ClientDetails() {}
 
     /** Builds a client of any service with these settings. The library does not keep or use that client. */
-    protected abstract <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(B builder, Optional<String> region);
+    protected abstract <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(
+            B builder, Optional<String> region);
 
     /** Returns the option, variable or file that names the region, or "the metadata service". */
     protected abstract String regionOrigin();

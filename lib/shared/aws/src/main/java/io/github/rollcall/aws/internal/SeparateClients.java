@@ -40,7 +40,8 @@ public final class SeparateClients implements AutoCloseable {
             Field field = SdkDefaultClientBuilder.class.getDeclaredField("clientConfiguration");
             field.setAccessible(true);
             var configuration = (SdkClientConfiguration.Builder) field.get(builder);
-            return Optional.ofNullable(configuration.option(AwsClientOption.AWS_REGION)).map(Region::id);
+            return Optional.ofNullable(configuration.option(AwsClientOption.AWS_REGION))
+                    .map(Region::id);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot read the builder's region with this version of the AWS SDK", e);
         }
