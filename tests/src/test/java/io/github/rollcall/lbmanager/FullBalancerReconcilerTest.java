@@ -1,7 +1,6 @@
 package io.github.rollcall.lbmanager;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcd.PrefixWatcher;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
@@ -136,8 +135,7 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void theWaitForUnhealthyMembersEndsAfterFiveMinutes() {
-        aws.otherwise = MemberHealth.State.OUT_OF_SERVICE;
+    void theWaitEndsAfterFiveMinutes() {
         put("multiple", NEW);
 
         assertThat(after(299)).isEqualTo("i-3 i-4 new new");
@@ -163,7 +161,6 @@ class FullBalancerReconcilerTest {
 
     @Test
     void aNewLeaderWaitsToo() {
-        aws.otherwise = MemberHealth.State.OUT_OF_SERVICE;
         put("multiple", NEW);
         after(60);
 
@@ -204,17 +201,13 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void throttlingDoesNotEndTheWait() {
+    void throttlingNeitherEndsNorProlongsTheWait() {
         put("multiple", NEW);
         after(60);
 
         healthFailure = Optional.of(new RollcallException(ExitCode.TEMPORARY, "throttled"));
 
-        assertThat(after(600)).isEqualTo("i-3 i-4 new new");
-        assertThat(state.snapshot().isSettled()).as("--once ends").isTrue();
-
-        healthFailure = Optional.empty();
-        aws.inService.addAll(ids(NEW));
+        assertThat(after(239)).isEqualTo("i-3 i-4 new new");
         assertThat(after(16)).isEqualTo("new new new new");
     }
 
@@ -259,43 +252,11 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void theLastOldMembersOutlastStalledRegistrations() {
+    void aServerErrorOfTheFirstHealthReadDoesNotFailTheReplacement() {
+        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "service unavailable"));
         put("multiple", NEW);
 
-        assertThat(after(3600)).isEqualTo("i-3 i-4 new new");
-        assertThat(state.snapshot().isSettled()).as("--once ends").isTrue();
-        assertThat(state.snapshot().failure().map(RollcallException::exit)).contains(ExitCode.TEMPORARY);
-
-        aws.inService.addAll(ids(NEW));
         assertThat(after(0)).isEqualTo("new new new new");
         assertThat(state.snapshot().failure()).isEmpty();
-    }
-
-    @Test
-    void aSlowRegistrationIsNoFailure() {
-        put("multiple", NEW);
-
-        assertThat(after(590)).isEqualTo("i-3 i-4 new new");
-        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
-    }
-
-    @Test
-    void aBriefFailureOfAwsDoesNotEndTheWait() {
-        put("multiple", NEW);
-        after(60);
-
-        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
-
-        assertThat(after(60)).isEqualTo("i-3 i-4 new new");
-        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
-    }
-
-    @Test
-    void noRoomIsMadeWhileAwsFailsToReportTheHealth() {
-        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
-        put("multiple", NEW);
-
-        assertThatThrownBy(() -> after(0)).hasMessage("AWS is down");
-        assertThat(aws.changes).noneMatch(change -> change.startsWith("-"));
     }
 }

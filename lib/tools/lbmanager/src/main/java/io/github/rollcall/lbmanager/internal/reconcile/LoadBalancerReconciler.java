@@ -218,25 +218,14 @@ public final class LoadBalancerReconciler {
         public Optional<Duration> makeRoom(Set<Member> old) {
             long now = nanoTime.getAsLong();
             RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
-            Duration waited = Duration.ofNanos(now - before.roomWaitSince().orElse(now));
-            Optional<Duration> nextPoll = Optional.of(healthPollAfter(waited));
-            Optional<List<MemberHealth>> health = readHealth();
-            Set<Member> inService = inService(health);
-            if (wait == RoomRule.Wait.TIMED_OUT
-                    && health.map(all -> RoomRule.isStalled(old, all)).orElse(true)) {
-                if (waited.compareTo(RoomRule.FAILS_AFTER) >= 0) {
-                    state.waitTimedOut(new RollcallException(
-                            ExitCode.TEMPORARY,
-                            "AWS shows no result of the new members' health checks after "
-                                    + Durations.format(RoomRule.FAILS_AFTER) + ": the old members stay registered"));
-                    nextPoll.ifPresent(state::retryScheduled);
-                }
-                return nextPoll;
-            }
+            Optional<Duration> nextPoll = Optional.of(healthPollAfter(
+                    Duration.ofNanos(now - before.roomWaitSince().orElse(now))));
+            Optional<Set<Member>> health = readInService();
             if (health.isEmpty() && wait == RoomRule.Wait.RUNNING) {
                 // The health could be read when the wait began, so this failure is probably throttling.
                 return nextPoll;
             }
+            Set<Member> inService = health.orElse(Set.of());
             Set<Member> leaving = RoomRule.leaving(old, actual.members(), inService, wait);
             if (leaving.isEmpty()) {
                 if (wait == RoomRule.Wait.NOT_BEGUN) {
@@ -264,21 +253,17 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> freeOnePlace(Set<Member> old) {
-            return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth()), 1));
+            return deregisterOnly(RoomRule.unhealthyFirst(old, readInService().orElse(Set.of()), 1));
         }
 
-        /**
-         * Returns nothing if the read is denied or throttled, or if it fails during the wait for a new member. A role can replace
-         * members without the permission to read their health.
-         */
-        private Optional<List<MemberHealth>> readHealth() {
+        /** Returns nothing if the health cannot be read. A role needs no permission for that to replace members. */
+        private Optional<Set<Member>> readInService() {
             try {
-                return Optional.of(balancer().health());
+                return Optional.of(balancer().health().stream()
+                        .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
+                        .map(MemberHealth::member)
+                        .collect(Collectors.toSet()));
             } catch (RollcallException e) {
-                if (e.exit() == ExitCode.UNAVAILABLE && before.roomWaitSince().isEmpty()) {
-                    // While AWS fails, the place of a member that leaves may stay empty for hours.
-                    throw e;
-                }
                 state.log().info("cannot read the health of the members: " + e.getMessage());
                 return Optional.empty();
             }
@@ -312,7 +297,7 @@ public final class LoadBalancerReconciler {
             Duration timeout = planner.rules().switchTimeout();
             Duration delay = healthPollAfter(waited);
             if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
-                state.waitTimedOut(new RollcallException(
+                state.switchOverTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
                         successor + " is not in service after " + Durations.format(timeout)
                                 + " (--switch-timeout): the old member stays registered"));
@@ -469,13 +454,6 @@ public final class LoadBalancerReconciler {
         private DnsApi dns() {
             return (DnsApi) apis.apply(id);
         }
-    }
-
-    private static Set<Member> inService(Optional<List<MemberHealth>> all) {
-        return all.orElse(List.of()).stream()
-                .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
-                .map(MemberHealth::member)
-                .collect(Collectors.toSet());
     }
 
     private static Duration healthPollAfter(Duration waited) {

@@ -261,7 +261,7 @@ public final class LoadBalancerState {
         switchOver = Optional.of(pending);
     }
 
-    synchronized void waitTimedOut(RollcallException reason) {
+    synchronized void switchOverTimedOut(RollcallException reason) {
         outage.failed(reason, null);
     }
 
