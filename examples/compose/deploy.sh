@@ -10,7 +10,7 @@
 #   JOIN_SECONDS   how long the load balancer needs to send traffic to a new target (default: 60)
 #   DRAIN_SECONDS  how long requests still arrive after a target is deregistered (default: 30)
 #
-# If root runs the script on a host with the lbmanager unit, the old replicas stay until AWS shows a new replica in service.
+# If root runs the script while the lbmanager unit is active, the old replicas stay until AWS shows a new replica in service.
 # If that takes 5 minutes longer than JOIN_SECONDS, the script rolls back and exits with 75.
 #
 # During a deployment, the labels of the empty volume PROJECT_SERVICE_deploying record the original number of replicas.
@@ -154,10 +154,10 @@ END
 }
 
 # Sets program to the unit's lbmanager, and options to those of its options that select etcd, the keys and the account.
-# It fails if this host does not use the unit, or if this user may not start a unit.
+# It fails if this user may not start a unit, or if the unit is not active, because its settings may then be wrong.
 find_lbmanager() {
   unit=$(systemctl show lbmanager.service 2>/dev/null) || return
-  unit_has 'ActiveState=activ(e|ating)|UnitFileState=enabled' || return
+  unit_has ActiveState=active || return
   words=$(printf '%s\n' "$unit" | sed -n 's/^ExecStart=.* argv\[\]=\(.*\) ; ignore_errors=.*/\1/p')
   program=${words%% *}
   [ "${program##*/}" = lbmanager ] || return
@@ -227,7 +227,7 @@ give_up() {
 await_traffic() {
   targets=$(announced_targets)
   [ -n "$targets" ] || return 0
-  find_lbmanager || { not_verified "that needs root, and the lbmanager unit on this host" && return; }
+  find_lbmanager || { not_verified "that needs root, and an active lbmanager unit on this host" && return; }
   deadline=$(($(date +%s) + 300))
   instance=
   is_waiting=

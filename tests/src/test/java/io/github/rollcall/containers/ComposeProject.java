@@ -89,7 +89,8 @@ final class ComposeProject {
         return run.err()
                 .lines()
                 .filter(line -> line.startsWith("deploy.sh: "))
-                .filter(line -> !line.endsWith("not verified: that needs root, and the lbmanager unit on this host"))
+                .filter(line ->
+                        !line.endsWith("not verified: that needs root, and an active lbmanager unit on this host"))
                 .toList();
     }
 

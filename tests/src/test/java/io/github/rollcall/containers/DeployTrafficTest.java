@@ -32,6 +32,7 @@ class DeployTrafficTest {
             User=lbmanager
             DynamicUser=yes
             ActiveState=active
+            UnitFileState=enabled
             """;
 
     @TempDir
@@ -129,12 +130,12 @@ class DeployTrafficTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"no systemd", "no root", "an unused unit"})
+    @CsvSource({"no systemd", "no root", "inactive", "activating"})
     void withoutAMeansToAskItDeploysAndSaysSo(String scene) throws IOException {
         switch (scene) {
             case "no systemd" -> Files.delete(world.resolve("unit"));
             case "no root" -> Files.delete(world.resolve("words"));
-            default -> Files.writeString(world.resolve("unit"), UNIT.replace("=active", "=inactive"));
+            default -> Files.writeString(world.resolve("unit"), UNIT.replace("=active", "=" + scene));
         }
 
         assertResult(deploy("69"), "unverified", 0);
