@@ -25,7 +25,9 @@ write_files:
       retry bash /run/jbang.sh app setup
       catalog=https://catalog.example.com
       jbang trust add $catalog/
-      retry jbang install@$catalog/jbang-catalog.json --from $catalog/jbang-catalog.json --systemd elb-presence
+      # JBang caches a truncated script. Only --fresh downloads it again, and install does not pass that option on.
+      retry jbang --fresh build elb-presence@$catalog/jbang-catalog.json
+      retry jbang --fresh install@$catalog/jbang-catalog.json --from $catalog/jbang-catalog.json --systemd elb-presence
       systemctl daemon-reload
       systemctl enable --now --no-block nginx elb-presence@nginx
       rm "$0"

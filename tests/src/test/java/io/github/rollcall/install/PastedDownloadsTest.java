@@ -122,6 +122,14 @@ class PastedDownloadsTest {
                 .allMatch(line -> line.startsWith("--fresh "));
     }
 
+    @ParameterizedTest
+    @CsvSource({"clustercron-paste, install", "elb-presence-jbang, install", "elb-presence-jbang, build elb-presence"})
+    void theLongUserDataDownloadsEachScriptAgainInEachAttempt(String file, String command) {
+        assertThat(ToolRunner.root().resolve("examples/cloud-init/" + file + ".yaml"))
+                .content()
+                .contains("retry jbang --fresh " + command + "@");
+    }
+
     @Test
     void theUserDataOfTheReadmeRetriesAnInterruptedDownload() throws IOException {
         interrupted.add("install.sh");

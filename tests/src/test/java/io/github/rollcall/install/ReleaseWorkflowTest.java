@@ -98,7 +98,7 @@ class ReleaseWorkflowTest {
     void theUserDataOfAReleaseTrustsTheCatalogThatItUses() throws IOException {
         maintainer.release(bundles);
         String commands = Files.readString(github.release(Maintainer.TAG).resolve("elb-presence-jbang.yaml"))
-                .replaceFirst("(?s).*(catalog=.*)retry (jbang install@\\S+).*", "$1$2 --version");
+                .replaceFirst("(?s).*(catalog=.*?)retry .*(jbang --fresh install@\\S+).*", "$1$2 --version");
 
         assertThat(new Stranger("root").types(commands)).startsWith("install " + ToolRunner.version());
     }
