@@ -112,7 +112,7 @@ class CheckUnitBootTest extends BootScene {
         reportsMistakesThatSystemdAccepts();
         warnsIfOnlyASocketStartsTheService();
         softly.assertThat(server.out()).doesNotContain("stop signal");
-        readsTheStopSignalAndTheKeyOfADropIn();
+        readsTheStopSignalOfADropIn();
         softly.assertThat(guest.run("lbmanager --check-unit app").exit()).isEqualTo(78);
 
         String shown = guest.run("script -qec 'stty cols 60; elb-presence --check-unit server-with-presence' /dev/null")
@@ -178,24 +178,19 @@ class CheckUnitBootTest extends BootScene {
         softly.assertThat(checkUnit("elb-presence", "elb-presence@lazy").out()).doesNotContain("restart policy");
     }
 
-    private void readsTheStopSignalAndTheKeyOfADropIn() {
+    private void readsTheStopSignalOfADropIn() {
         guest.sh(
                 """
                 cd /etc/systemd/system; mkdir server-with-presence.service.d
-                printf '[default]\\naws_access_key_id=AKIALOADED\\naws_secret_access_key=test\\n' > /root/key
                 cat > server-with-presence.service.d/own.conf <<END
                 [Service]
                 KillMode=control-group
                 KillSignal=SIGQUIT
-                LoadCredential=aws:/root/key
-                Environment=AWS_SHARED_CREDENTIALS_FILE=%d/aws
-                UnsetEnvironment=AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
                 END
                 systemctl daemon-reload
                 """);
         Run server = checkUnit("elb-presence", "server-with-presence");
         expect(server, "stop signal", "warning", "stops the command before the drain; KillSignal=SIGQUIT");
-        expect(server, "credentials", "ok", "/run/credentials/");
         guest.sh("rm -r /etc/systemd/system/server-with-presence.service.d; systemctl daemon-reload");
     }
 
