@@ -135,7 +135,8 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void theWaitEndsAfterFiveMinutes() {
+    void theWaitForUnhealthyMembersEndsAfterFiveMinutes() {
+        aws.otherwise = MemberHealth.State.OUT_OF_SERVICE;
         put("multiple", NEW);
 
         assertThat(after(299)).isEqualTo("i-3 i-4 new new");
@@ -161,6 +162,7 @@ class FullBalancerReconcilerTest {
 
     @Test
     void aNewLeaderWaitsToo() {
+        aws.otherwise = MemberHealth.State.OUT_OF_SERVICE;
         put("multiple", NEW);
         after(60);
 
@@ -201,13 +203,17 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void throttlingNeitherEndsNorProlongsTheWait() {
+    void throttlingDoesNotEndTheWait() {
         put("multiple", NEW);
         after(60);
 
         healthFailure = Optional.of(new RollcallException(ExitCode.TEMPORARY, "throttled"));
 
-        assertThat(after(239)).isEqualTo("i-3 i-4 new new");
+        assertThat(after(600)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isTrue();
+
+        healthFailure = Optional.empty();
+        aws.inService.addAll(ids(NEW));
         assertThat(after(16)).isEqualTo("new new new new");
     }
 
@@ -252,11 +258,48 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
-    void aServerErrorOfTheFirstHealthReadDoesNotFailTheReplacement() {
-        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "service unavailable"));
+    void theLastOldMembersOutlastStalledRegistrations() {
         put("multiple", NEW);
 
+        assertThat(after(3600)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isTrue();
+        assertThat(state.snapshot().failure().map(RollcallException::exit)).contains(ExitCode.TEMPORARY);
+
+        aws.inService.addAll(ids(NEW));
         assertThat(after(0)).isEqualTo("new new new new");
+        assertThat(state.snapshot().failure()).isEmpty();
+    }
+
+    @Test
+    void aSlowRegistrationIsNoFailure() {
+        put("multiple", NEW);
+
+        assertThat(after(590)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
+    }
+
+    @Test
+    void aBriefFailureOfAwsDoesNotEndTheWait() {
+        put("multiple", NEW);
+        after(60);
+
+        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
+
+        assertThat(after(60)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
+    }
+
+    @Test
+    void aServerErrorOfTheFirstHealthReadNeitherFailsNorRemovesTheLastMembers() {
+        healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
+        put("multiple", NEW);
+
+        assertThat(after(60)).isEqualTo("i-3 i-4 new new");
+        assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
+
+        healthFailure = Optional.empty();
+        aws.inService.addAll(ids(NEW));
+        assertThat(after(16)).isEqualTo("new new new new");
         assertThat(state.snapshot().failure()).isEmpty();
     }
 }

@@ -218,14 +218,25 @@ public final class LoadBalancerReconciler {
         public Optional<Duration> makeRoom(Set<Member> old) {
             long now = nanoTime.getAsLong();
             RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
-            Optional<Duration> nextPoll = Optional.of(healthPollAfter(
-                    Duration.ofNanos(now - before.roomWaitSince().orElse(now))));
-            Optional<Set<Member>> health = readInService();
+            Duration waited = Duration.ofNanos(now - before.roomWaitSince().orElse(now));
+            Optional<Duration> nextPoll = Optional.of(healthPollAfter(waited));
+            Optional<List<MemberHealth>> health = readHealth(old);
+            Set<Member> inService = inService(health);
+            if (wait == RoomRule.Wait.TIMED_OUT
+                    && health.map(all -> RoomRule.isStalled(old, all)).orElse(true)) {
+                if (waited.compareTo(RoomRule.FAILS_AFTER) >= 0) {
+                    state.waitTimedOut(new RollcallException(
+                            ExitCode.TEMPORARY,
+                            "AWS shows no result of the new members' health checks after "
+                                    + Durations.format(RoomRule.FAILS_AFTER) + ": the old members stay registered"));
+                    nextPoll.ifPresent(state::retryScheduled);
+                }
+                return nextPoll;
+            }
             if (health.isEmpty() && wait == RoomRule.Wait.RUNNING) {
                 // The health could be read when the wait began, so this failure is probably throttling.
                 return nextPoll;
             }
-            Set<Member> inService = health.orElse(Set.of());
             Set<Member> leaving = RoomRule.leaving(old, actual.members(), inService, wait);
             if (leaving.isEmpty()) {
                 if (wait == RoomRule.Wait.NOT_BEGUN) {
@@ -253,18 +264,25 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> freeOnePlace(Set<Member> old) {
-            return deregisterOnly(RoomRule.unhealthyFirst(old, readInService().orElse(Set.of()), 1));
+            return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth(old)), 1));
         }
 
-        /** Returns nothing if the health cannot be read. A role needs no permission for that to replace members. */
-        private Optional<Set<Member>> readInService() {
+        /**
+         * Returns nothing if the read is denied or throttled, or if it fails during the wait for a new member. A role can replace
+         * members without the permission to read their health. If AWS is unavailable before that wait, the old members count as
+         * in service.
+         */
+        private Optional<List<MemberHealth>> readHealth(Set<Member> old) {
             try {
-                return Optional.of(balancer().health().stream()
-                        .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
-                        .map(MemberHealth::member)
-                        .collect(Collectors.toSet()));
+                return Optional.of(balancer().health());
             } catch (RollcallException e) {
                 state.log().info("cannot read the health of the members: " + e.getMessage());
+                if (e.exit() == ExitCode.UNAVAILABLE && before.roomWaitSince().isEmpty()) {
+                    // The old members may be serving, and their places may stay empty for hours while AWS fails.
+                    return Optional.of(old.stream()
+                            .map(member -> new MemberHealth(member, MemberHealth.State.IN_SERVICE, "", ""))
+                            .toList());
+                }
                 return Optional.empty();
             }
         }
@@ -297,7 +315,7 @@ public final class LoadBalancerReconciler {
             Duration timeout = planner.rules().switchTimeout();
             Duration delay = healthPollAfter(waited);
             if (waited.compareTo(timeout) >= 0 && !isFixedWait) {
-                state.switchOverTimedOut(new RollcallException(
+                state.waitTimedOut(new RollcallException(
                         ExitCode.TEMPORARY,
                         successor + " is not in service after " + Durations.format(timeout)
                                 + " (--switch-timeout): the old member stays registered"));
@@ -454,6 +472,13 @@ public final class LoadBalancerReconciler {
         private DnsApi dns() {
             return (DnsApi) apis.apply(id);
         }
+    }
+
+    private static Set<Member> inService(Optional<List<MemberHealth>> all) {
+        return all.orElse(List.of()).stream()
+                .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
+                .map(MemberHealth::member)
+                .collect(Collectors.toSet());
     }
 
     private static Duration healthPollAfter(Duration waited) {

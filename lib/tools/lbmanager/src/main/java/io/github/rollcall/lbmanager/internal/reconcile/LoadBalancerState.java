@@ -261,7 +261,7 @@ public final class LoadBalancerState {
         switchOver = Optional.of(pending);
     }
 
-    synchronized void switchOverTimedOut(RollcallException reason) {
+    synchronized void waitTimedOut(RollcallException reason) {
         outage.failed(reason, null);
     }
 

@@ -2,9 +2,11 @@ package io.github.rollcall.lbmanager.internal.reconcile;
 
 import com.google.common.collect.Sets;
 import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -14,14 +16,18 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>If a member that stays is in service, they all leave at once. Otherwise the unhealthy ones leave. Healthy ones also leave
  * if the remaining old members would be more than half of the load balancer's members, rounded up. The healthy rest stays until
- * a new member is in service, for at most 5 minutes after the last removal. {@code --once} waits too. If no old member is in
- * service, or the health cannot be read when the replacement begins, half leave first and nothing waits. Only the leader
+ * a new member is in service, for at most 5 minutes after the last removal. That limit does not apply while a new member is
+ * still {@code initial} or the health is unknown; {@code --once} then exits with 75 after 10 minutes. If no old member is in
+ * service, or reading the health is denied or throttled when the replacement begins, half leave first and nothing waits. Only the leader
  * remembers the wait, so a new leader waits only if members still lack room.
  */
 @NullMarked
 final class RoomRule {
-    /** After a removal, the last healthy old members stay at most this long. */
+    /** After a removal, the last healthy old members wait this long for new members that are unhealthy. */
     static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
+
+    /** A wait without a result of the health checks is a failure after this time. A working NLB can need over 5 minutes. */
+    static final Duration FAILS_AFTER = Duration.ofMinutes(10);
 
     /** The state of the wait for a new member to be in service. */
     enum Wait {
@@ -65,6 +71,18 @@ final class RoomRule {
         // a new leader cannot tell such a member from a new one that it should wait for.
         int count = staying.isEmpty() ? half : old.size() - (registered.size() + 1) / 2;
         return unhealthyFirst(old, inService, Math.max(count, unhealthy.size()));
+    }
+
+    /** Returns true if only old members are in service, and AWS has not finished the registration of another member. */
+    static boolean isStalled(Set<Member> old, List<MemberHealth> health) {
+        List<Member> inService = health.stream()
+                .filter(one -> one.state() == MemberHealth.State.IN_SERVICE)
+                .map(MemberHealth::member)
+                .toList();
+        return !inService.isEmpty()
+                && old.containsAll(inService)
+                && health.stream()
+                        .anyMatch(one -> one.state() == MemberHealth.State.INITIAL && !old.contains(one.member()));
     }
 
     /** Chooses this many members. Members with the same health are chosen by name. */
