@@ -12,7 +12,7 @@ import java.nio.file.Path;
 final class MotoProcess {
     private static final String PROGRAM =
             """
-            import ctypes, gc, logging, os, sys
+            import ctypes, gc, logging, os, signal, sys
             from moto import backends, server, settings
             from moto.core import utils
             from moto.ec2.utils import filter_dict_attribute_mapping
@@ -31,6 +31,8 @@ final class MotoProcess {
                     utils.get_service_model(service)
             # Otherwise every server's garbage collector would visit, and thereby copy, all that is loaded.
             gc.freeze()
+            # A killed server would otherwise remain as a zombie, and the test would wait for its exit in vain.
+            signal.signal(signal.SIGCHLD, signal.SIG_IGN)
             for line in sys.stdin:
                 port, calls = line.split()
                 child = os.fork()
