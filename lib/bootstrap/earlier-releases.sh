@@ -20,7 +20,7 @@ put_single_module() {
     put "$new/lib/all/pom.xml" "$group/rollcall-all/$1/rollcall-all-$1.pom"
     put "$new/all.jar" "$group/rollcall-all/$1/rollcall-all-$1.jar"
   fi
-  put_module "$1" lib rollcall "$new/lib/src/main/java"
+  put_module "$1" lib rollcall
 }
 
 # Builds the library of an earlier release from the git history. The arguments are the version and the commit.

@@ -47,21 +47,30 @@ pack() {
   "${java%/java}/jar" -J-XX:TieredStopAtLevel=1 -cMf "$1" -C "$2" "$3" >&2 || fail "cannot pack $2, see above" 69
 }
 
+# Writes the sources of each module in the folder $new into a jar. The merged jar has the sources of all modules.
+build_source_jars() {
+  local folder artifact
+  while read -r folder artifact; do
+    [ -d "$new/$folder/src/main/java" ] || continue
+    pack "$new/$artifact-sources.jar" "$new/$folder/src/main/java" .
+    cp -R "$new/$folder/src/main/java/." "$new/all-sources"
+  done < <(modules "$new")
+  # Up to 0.12.0, the library is one module.
+  if [ -d "$new/lib/src" ]; then folder=lib/src/main/java; else folder=all-sources; fi
+  pack "$new/rollcall-sources.jar" "$new/$folder" .
+}
+
 # Builds the jars from the sources in the folder $new. The argument is the commit.
 build_library() {
-  # The phase package would also download and start the plugin for tests.
-  maven "$new" -f "$new/lib/pom.xml" "-Drollcall.commit=$1" -Drollcall.merge=compile \
+  # The phase package would also download and start the plugin for tests. Ctrl-C ends both commands of a pipeline.
+  build_source_jars | maven "$new" -f "$new/lib/pom.xml" "-Drollcall.commit=$1" -Drollcall.merge=compile \
     compile org.apache.maven.plugins:maven-jar-plugin:jar
 }
 
-# Installs a module that was built in $new. The arguments are the version, the module's folder, its artifact, and the folder
-# of its sources.
+# Installs a module that was built in $new. The arguments are the version, the module's folder, and its artifact.
 put_module() {
   local target=$group/$3/$1/$3-$1
-  if [ -d "$4" ]; then
-    pack "$new/sources.jar" "$4" .
-    put "$new/sources.jar" "$target-sources.jar"
-  fi
+  [ ! -f "$new/$3-sources.jar" ] || put "$new/$3-sources.jar" "$target-sources.jar"
   put "$new/$2/pom.xml" "$target.pom"
   put "$new/$2/target/$3-$1.jar" "$target.jar"
 }
@@ -76,11 +85,10 @@ put_modules() {
     if [ "$artifact" = rollcall ]; then
       merged=$folder
     else
-      put_module "$1" "$folder" "$artifact" "$new/$folder/src/main/java"
-      [ ! -d "$new/$folder/src/main/java" ] || cp -R "$new/$folder/src/main/java/." "$new/all-sources"
+      put_module "$1" "$folder" "$artifact"
     fi
   done < <(modules "$new")
-  put_module "$1" "$merged" rollcall "$new/all-sources"
+  put_module "$1" "$merged" rollcall
 }
 
 install_library() {
