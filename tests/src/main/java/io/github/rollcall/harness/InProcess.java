@@ -29,7 +29,6 @@ import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import picocli.CommandLine.Command;
 
 /**
@@ -178,14 +177,7 @@ public final class InProcess implements ToolCommand {
 
     /** Compiles sources with all that the tests have. @throws IllegalStateException with the compiler's words */
     public static void compile(List<Path> sources, Path classes) {
-        String path = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        List<String> options =
-                new ArrayList<>(List.of("-proc:none", "-nowarn", "-classpath", path, "-d", classes.toString()));
-        sources.forEach(source -> options.add(source.toString()));
-        ByteArrayOutputStream problems = new ByteArrayOutputStream();
-        if (ToolProvider.getSystemJavaCompiler().run(null, problems, problems, options.toArray(new String[0])) != 0) {
-            throw new IllegalStateException(problems.toString(StandardCharsets.UTF_8));
-        }
+        SourceCompiler.compile(sources, classes);
     }
 
     /** A tool that runs or has run. Thread-safe. */
