@@ -47,9 +47,8 @@ class PackagesTest {
 
     private static final JavaClasses LIBRARY = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.github.rollcall")
-            .that(DescribedPredicate.describe(
-                    "the library's", c -> !c.getPackageName().startsWith(ROOT + "harness")));
+            .withImportOption(location -> !location.contains("io/github/rollcall/harness/"))
+            .importPackages("io.github.rollcall");
 
     private static final DescribedPredicate<JavaClass> INTERNAL =
             DescribedPredicate.describe("internal", type -> type.getName().contains(".internal."));

@@ -31,6 +31,7 @@ import org.objectweb.asm.Type;
  * bytecode of the tests and the harness, and treats all methods of one name as one. Stand-ins in this process do not count.
  */
 final class ServerUse {
+    private static final String OWN_PACKAGES = "io/github/rollcall/";
     private static final String INITIALIZER = "<clinit>";
     private static final String CONSTRUCTOR = "<init>";
 
@@ -76,7 +77,7 @@ final class ServerUse {
             if (target.test(call)) {
                 return true;
             }
-            if (!deadEnds.contains(call)) {
+            if (call.owner().startsWith(OWN_PACKAGES) && !deadEnds.contains(call)) {
                 callsOf(call).stream().filter(seen::add).forEach(open::add);
             }
         }
@@ -129,7 +130,7 @@ final class ServerUse {
     /** Returns no code for a class that belongs to neither the tests nor the harness. */
     private static Code read(String name) {
         Code code = new Code(new ArrayList<>(), new HashMap<>());
-        URL file = name.startsWith("io/github/rollcall/") ? ServerUse.class.getResource("/" + name + ".class") : null;
+        URL file = ServerUse.class.getResource("/" + name + ".class");
         if (file == null || OWN_CODE.stream().noneMatch(file.getPath()::contains)) {
             return code;
         }
