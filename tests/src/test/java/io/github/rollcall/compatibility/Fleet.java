@@ -59,7 +59,7 @@ final class Fleet implements AutoCloseable {
 
     /** Returns a tool of this checkout. Only clustercron needs a process, because its job inherits the standard output. */
     static ToolCommand currentTool(String name) {
-        return name.equals("clustercron") ? ToolRunner.withoutJbang("ClusterCron") : InProcess.script(name);
+        return name.equals("clustercron") ? ToolRunner.installed(name) : InProcess.script(name);
     }
 
     Path stateFolder() {
