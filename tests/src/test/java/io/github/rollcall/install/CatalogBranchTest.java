@@ -11,6 +11,7 @@ import io.github.rollcall.harness.WebFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,12 @@ class CatalogBranchTest extends GitScene {
     private Path fork;
     private Path remote;
 
+    /** Concurrent publications would each build it. */
+    @BeforeAll
+    static void buildTheJavadoc() throws InterruptedException {
+        BuiltJavadoc.jar();
+    }
+
     @BeforeEach
     void hostAFork() throws IOException {
         fork = fork();
@@ -29,7 +36,7 @@ class CatalogBranchTest extends GitScene {
     }
 
     private Run publish(String... arguments) {
-        return ToolRunner.withoutJbang("Publish")
+        return withoutCompression(ToolRunner.withoutJbang("Publish"))
                 .env("ROLLCALL_HOME", fork.toString())
                 .env("JBANG_REPO", Servers.repository().toString())
                 .args(arguments)

@@ -22,6 +22,15 @@ abstract class GitScene {
         return run.out().strip();
     }
 
+    /** Keeps a command's git from compressing the jars of a publication again, which takes about 15 seconds for each push. */
+    static ToolRunner withoutCompression(ToolRunner command) {
+        return command.env("GIT_CONFIG_COUNT", "2")
+                .env("GIT_CONFIG_KEY_0", "core.compression")
+                .env("GIT_CONFIG_VALUE_0", "0")
+                .env("GIT_CONFIG_KEY_1", "pack.window")
+                .env("GIT_CONFIG_VALUE_1", "0");
+    }
+
     /** Creates a repository whose branch {@code main} has one commit with the sources of the working tree. */
     Path fork() throws IOException {
         Path fork = Files.createDirectory(folder.resolve("fork"));

@@ -45,7 +45,8 @@ public final class Maintainer {
 
     /** Returns a step of the workflow, with the variables that GitHub Actions sets. */
     static ToolRunner step(Path checkout, String name, String path) {
-        return ToolRunner.command(checkout.resolve(".github/release").toString(), name)
+        return GitScene.withoutCompression(
+                        ToolRunner.command(checkout.resolve(".github/release").toString(), name))
                 .env("PATH", path)
                 .env("GITHUB_REF_NAME", TAG)
                 .env("GITHUB_REPOSITORY", GitHubStandIn.REPOSITORY)
