@@ -91,7 +91,7 @@ class UpgradeBootTest extends UpgradeScene {
         assertThat(guide.run(guest, "$dir/old.deb")).contains("\nelb-presence " + LAST);
         assertThat(guest.sh("find /run /tmp /var/tmp -name '*.deb'")).isEmpty();
         assertThat(commandLine(guest))
-                .contains("/rollcall-" + LAST + ".jar", "--drain-timeout 45s")
+                .contains("/rollcall-elb-presence-" + LAST + ".jar", "--drain-timeout 45s")
                 .doesNotContain("--soft-drain");
         assertThat(fleet.balancer().registered()).hasSize(1);
 
