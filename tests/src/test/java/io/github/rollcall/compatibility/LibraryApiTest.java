@@ -32,6 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the library's public API with that of the newest release, using japicmp. */
 class LibraryApiTest {
+    private static final List<String> CLASS_PATH =
+            List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
+                    .split(":"));
+
     @TempDir
     private Path folder;
 
@@ -110,10 +114,7 @@ class LibraryApiTest {
     private static String incompatibilities(Path before, Path... after) {
         JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
         comparison.setAccessModifier(AccessModifier.PROTECTED);
-        comparison
-                .getClassPathEntries()
-                .addAll(List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
-                        .split(":")));
+        comparison.getClassPathEntries().addAll(CLASS_PATH);
         List<JApiClass> classes = new ArrayList<>(new JarArchiveComparator(comparison)
                 .compare(
                         List.of(new JApiCmpArchive(before.toFile(), "before")),
@@ -147,9 +148,17 @@ class LibraryApiTest {
     }
 
     private Path[] library() {
-        return Library.modules().stream()
-                .map(module -> jar(Library.artifact(module), module.resolve("target/classes")))
-                .toArray(Path[]::new);
+        return Library.modules().stream().map(this::jarOf).toArray(Path[]::new);
+    }
+
+    /** The class path has a module as a jar, unless Maven has stopped before the phase package. */
+    private Path jarOf(Path module) {
+        String artifact = Library.artifact(module);
+        return CLASS_PATH.stream()
+                .map(Path::of)
+                .filter(entry -> entry.endsWith(artifact + "-" + ToolRunner.version() + ".jar"))
+                .findFirst()
+                .orElseGet(() -> jar(artifact, module.resolve("target/classes")));
     }
 
     private Path compiled(String name, List<Path> sources) {

@@ -273,11 +273,16 @@ class BootstrapTest {
         return repository.resolve(OURS + "/%1$s/%2$s/%1$s-%2$s.jar".formatted(artifact, ToolRunner.version()));
     }
 
-    /** In a copy by ./jbang, and in the checkout by the Maven that runs this. */
+    /** Compares the build of ./jbang with a plain Maven build in another folder. */
     @Test
     void theLibraryIsTheSameBytesWhereverItIsBuilt() throws Exception {
         ToolRunner.tool("elb-presence");
-        for (Path module : Library.modules()) {
+        Path clone = clone("built by Maven");
+        Run maven = ToolRunner.command("mvn", "-B", "-q", "-Dmaven.repo.local=" + Servers.repository())
+                .args("-f", "lib/pom.xml", "-pl", "!compat/rollcall,!compat/all", "package")
+                .start(clone, "");
+        assertThat(maven.exit(ToolRunner.LONG_PATIENCE)).as("%s", maven).isZero();
+        for (Path module : Library.modules(clone)) {
             Path installed = jarOf(Library.artifact(module), Servers.repository());
             Path built = module.resolve("target").resolve(installed.getFileName());
             assumeTrue(

@@ -141,6 +141,17 @@ class RunStepsTest {
     }
 
     @Test
+    void aWholeTierCompilesTheTestsAfterTheLibraryIsInstalled() throws IOException {
+        run("FAILING=jbang tests/run", "ran 1");
+        assertThat(steps()).contains("jbang").doesNotContain("compile");
+
+        run("tests/run && tests/run --quick && tests/run -Dtest=A", "ran 1");
+        assertThat(clone.resolve("tests/target/run-core.log")).content().doesNotContain(" -am ");
+        assertThat(clone.resolve("tests/target/run-quick.log")).content().contains(" -am ");
+        assertThat(clone.resolve("tests/target/run-default.log")).content().contains(" -am ");
+    }
+
+    @Test
     void theAliasesAreBuiltButNotTheTemplate() throws IOException {
         run("tests/run", "ran 1");
 
