@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Tests installation from a git URL. */
-@Order(3)
+@Order(2)
 class GitInstallationTest extends GitScene {
     /** Runs the command from the manual. The home is empty; only downloads from Maven Central are reused. */
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the release workflow's step {@code jobs} on real bundles. */
-@Order(3)
+@Order(1) // It builds the bundles for later tests, while the first tests mostly wait.
 @Tag(Tier.SLOW)
 class ReleaseJobsTest {
     @TempDir
