@@ -271,6 +271,17 @@ class FullBalancerReconcilerTest {
     }
 
     @Test
+    void aLostPermissionNeitherEndsNorProlongsTheWait() {
+        put("multiple", NEW);
+        after(60);
+
+        healthFailure = Optional.of(new RollcallException(ExitCode.REFUSED, "access denied"));
+
+        assertThat(after(239)).isEqualTo("i-3 i-4 new new");
+        assertThat(after(16)).isEqualTo("new new new new");
+    }
+
+    @Test
     void aSlowRegistrationIsNoFailure() {
         put("multiple", NEW);
 

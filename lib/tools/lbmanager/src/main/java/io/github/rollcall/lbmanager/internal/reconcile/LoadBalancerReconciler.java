@@ -220,7 +220,7 @@ public final class LoadBalancerReconciler {
             RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
             Duration waited = Duration.ofNanos(now - before.roomWaitSince().orElse(now));
             Optional<Duration> nextPoll = Optional.of(healthPollAfter(waited));
-            Optional<List<MemberHealth>> health = readHealth(old);
+            Optional<List<MemberHealth>> health = readHealth(old, wait);
             Set<Member> inService = inService(health);
             if (wait == RoomRule.Wait.TIMED_OUT
                     && health.map(all -> RoomRule.isStalled(old, all)).orElse(true)) {
@@ -264,26 +264,28 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> freeOnePlace(Set<Member> old) {
-            return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth(old)), 1));
+            return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth(old, RoomRule.Wait.NOT_BEGUN)), 1));
         }
 
         /**
-         * Returns nothing if the read is denied or throttled, or if it fails during the wait for a new member. A role can replace
-         * members without the permission to read their health. If AWS is unavailable before that wait, the old members count as
-         * in service.
+         * Returns the health on which to decide, or nothing if it is unknown. A role can replace members without the permission
+         * to read their health.
          */
-        private Optional<List<MemberHealth>> readHealth(Set<Member> old) {
+        private Optional<List<MemberHealth>> readHealth(Set<Member> old, RoomRule.Wait wait) {
             try {
                 return Optional.of(balancer().health());
             } catch (RollcallException e) {
                 state.log().info("cannot read the health of the members: " + e.getMessage());
-                if (e.exit() == ExitCode.UNAVAILABLE && before.roomWaitSince().isEmpty()) {
+                if (e.exit() == ExitCode.UNAVAILABLE && wait == RoomRule.Wait.NOT_BEGUN) {
                     // The old members may be serving, and their places may stay empty for hours while AWS fails.
                     return Optional.of(old.stream()
                             .map(member -> new MemberHealth(member, MemberHealth.State.IN_SERVICE, "", ""))
                             .toList());
                 }
-                return Optional.empty();
+                // A denial does not pass, so it must not prolong the wait.
+                return e.exit() == ExitCode.REFUSED && wait == RoomRule.Wait.TIMED_OUT
+                        ? Optional.of(List.of())
+                        : Optional.empty();
             }
         }
 

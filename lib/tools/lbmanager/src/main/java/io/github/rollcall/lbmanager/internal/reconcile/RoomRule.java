@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>If a member that stays is in service, they all leave at once. Otherwise the unhealthy ones leave. Healthy ones also leave
  * if the remaining old members would be more than half of the load balancer's members, rounded up. The healthy rest stays until
  * a new member is in service, for at most 5 minutes after the last removal. That limit does not apply while a new member is
- * still {@code initial} or the health is unknown; {@code --once} then exits with 75 after 10 minutes. If no old member is in
+ * still {@code initial} or AWS fails to report the health; {@code --once} then exits with 75 after 10 minutes. If no old member is in
  * service, or reading the health is denied or throttled when the replacement begins, half leave first and nothing waits. Only the leader
  * remembers the wait, so a new leader waits only if members still lack room.
  */
