@@ -335,6 +335,28 @@ class TakeTurnsTest {
         assertThat(log).contains("warning: the wait for its turn has expired");
     }
 
+    /** The peers are healthy, so their waits may expire in the same second for the same reason. */
+    @Test
+    void aKnownRestartStaysRegisteredEverywhereAtTheExpiry() {
+        api.with(LATER);
+        aws.targetGroup("shared").with(EARLIER);
+
+        String log = restartInShippedUnit(TURNS + ",shared", run -> {});
+
+        assertThat(aws.calls(DEREGISTER)).isEmpty();
+        assertThat(log).contains("warning: the wait for its turn has expired");
+    }
+
+    @Test
+    void aKnownRestartStaysRegisteredIfChangesAreThrottledUntilTheExpiry() {
+        api.with(LATER);
+
+        String log = restartInShippedUnit(TURNS, run -> aws.throttle(DEREGISTER, ofSeconds(665)));
+
+        assertThat(api.state(ID)).isEqualTo(State.HEALTHY);
+        assertThat(log).contains("warning: the wait for its turn has expired", "stays registered");
+    }
+
     @Test
     void aSlowAwsDoesNotHoldARepairIfNoHostIsHealthy() {
         restartInShippedUnit(TURNS, run -> {

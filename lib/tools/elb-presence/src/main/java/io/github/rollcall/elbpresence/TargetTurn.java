@@ -136,6 +136,11 @@ final class TargetTurn {
         return latest.filter(Hosts::isOutage).isPresent();
     }
 
+    /** Returns true if the last read has shown too few other healthy hosts. */
+    synchronized boolean lacks(Reserve reserve) {
+        return latest.isPresent() && mayLack(reserve);
+    }
+
     /** Returns true if the last read has shown too few other healthy hosts, or has failed for a reason that may pass. */
     synchronized boolean mayLack(Reserve reserve) {
         return latest.map(hosts -> hosts.otherHealthy() < seen.needed(reserve, hosts))

@@ -58,8 +58,6 @@ final class TurnWait {
     private final Instant expiry;
     private final Set<Target> deregistered = new LinkedHashSet<>();
     private String shown = "";
-    private int slots;
-    private int lateSlots;
 
     /**
      * Creates a wait that begins now.
@@ -151,10 +149,6 @@ final class TurnWait {
             return Optional.empty();
         }
         Map<TargetTurn, Verdict> verdicts = read(slot);
-        slots++;
-        if (!now().isBefore(begin.plus(TurnRule.WINDOW))) {
-            lateSlots++;
-        }
         return turnInOutage().or(() -> turnInSlot(verdicts, begin)).or(this::turnWithoutAws);
     }
 
@@ -225,8 +219,8 @@ final class TurnWait {
                 "the wait for its turn has expired; restarting although requests may fail: " + describe(targets),
                 "after",
                 period.since(start));
-        // If AWS is too slow for any host to get a turn, all waits expire together while every host is healthy.
-        return systemd.isRestart() && lateSlots > slots / 2
+        // If no target lacks healthy hosts, the other hosts may be waiting too, and all waits expire together.
+        return systemd.isRestart() && where(target -> target.lacks(reserve())).isEmpty()
                 ? withoutLeaving()
                 : new Turn(asSet(where(target -> target.mayLack(reserve()))), Set.of());
     }
