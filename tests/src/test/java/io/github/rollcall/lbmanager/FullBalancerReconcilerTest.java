@@ -300,15 +300,19 @@ class FullBalancerReconcilerTest {
         assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
     }
 
-    @Test
-    void aServerErrorOfTheFirstHealthReadNeitherFailsNorRemovesTheLastMembers() {
+    @ParameterizedTest
+    @ValueSource(ints = {10, 400})
+    void noRoomIsMadeWhileAwsFailsToReportTheHealth(int seconds) {
+        aws.inService.remove("i-4");
         healthFailure = Optional.of(new RollcallException(ExitCode.UNAVAILABLE, "AWS is down"));
         put("multiple", NEW);
 
-        assertThat(after(60)).isEqualTo("i-3 i-4 new new");
+        assertThat(after(seconds)).isEqualTo(OLD);
         assertThat(state.snapshot().isSettled()).as("--once ends").isFalse();
 
         healthFailure = Optional.empty();
+        assertThat(after(60)).isEqualTo("i-2 i-3 new new");
+
         aws.inService.addAll(ids(NEW));
         assertThat(after(16)).isEqualTo("new new new new");
         assertThat(state.snapshot().failure()).isEmpty();

@@ -218,31 +218,34 @@ public final class LoadBalancerReconciler {
         public Optional<Duration> makeRoom(Set<Member> old) {
             long now = nanoTime.getAsLong();
             RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
-            Duration waited = Duration.ofNanos(now - before.roomWaitSince().orElse(now));
-            Optional<Duration> nextPoll = Optional.of(healthPollAfter(waited));
-            Optional<List<MemberHealth>> health = readHealth(old, wait);
-            Set<Member> inService = inService(health);
-            if (wait == RoomRule.Wait.TIMED_OUT
-                    && health.map(all -> RoomRule.isStalled(old, all)).orElse(true)) {
-                if (waited.compareTo(RoomRule.FAILS_AFTER) >= 0) {
-                    state.waitTimedOut(new RollcallException(
-                            ExitCode.TEMPORARY,
-                            "AWS shows no result of the new members' health checks after "
-                                    + Durations.format(RoomRule.FAILS_AFTER) + ": the old members stay registered"));
-                    nextPoll.ifPresent(state::retryScheduled);
+            List<MemberHealth> health;
+            try {
+                health = balancer().health();
+            } catch (RollcallException e) {
+                logUnknownHealth(e);
+                if (!RoomRule.waitsForHealth(e, wait)) {
+                    return makeRoom(old, Set.of(), wait, now);
                 }
-                return nextPoll;
+                if (wait == RoomRule.Wait.NOT_BEGUN) {
+                    state.roomWaitBeganWithoutHealth(now);
+                }
+                return keepWaiting(now);
             }
-            if (health.isEmpty() && wait == RoomRule.Wait.RUNNING) {
-                // The health could be read when the wait began, so this failure is probably throttling.
-                return nextPoll;
+            if (state.roomWaitLacksHealth()) {
+                return makeRoom(old, inService(health), RoomRule.Wait.NOT_BEGUN, now);
             }
+            return wait == RoomRule.Wait.TIMED_OUT && RoomRule.isStalled(old, health)
+                    ? keepWaiting(now)
+                    : makeRoom(old, inService(health), wait, now);
+        }
+
+        private Optional<Duration> makeRoom(Set<Member> old, Set<Member> inService, RoomRule.Wait wait, long now) {
             Set<Member> leaving = RoomRule.leaving(old, actual.members(), inService, wait);
             if (leaving.isEmpty()) {
                 if (wait == RoomRule.Wait.NOT_BEGUN) {
                     state.roomWaitBegan(now);
                 }
-                return nextPoll;
+                return keepWaiting(now);
             }
             Optional<Duration> next = deregisterOnly(leaving);
             if (next.equals(CONTINUE)) {
@@ -262,31 +265,33 @@ public final class LoadBalancerReconciler {
             return next;
         }
 
-        @Override
-        public Optional<Duration> freeOnePlace(Set<Member> old) {
-            return deregisterOnly(RoomRule.unhealthyFirst(old, inService(readHealth(old, RoomRule.Wait.NOT_BEGUN)), 1));
+        private Optional<Duration> keepWaiting(long now) {
+            Duration waited =
+                    Duration.ofNanos(now - state.snapshot().roomWaitSince().orElse(now));
+            Duration nextPoll = healthPollAfter(waited);
+            if (waited.compareTo(RoomRule.FAILS_AFTER) >= 0) {
+                state.waitTimedOut(new RollcallException(
+                        ExitCode.TEMPORARY,
+                        "AWS shows no result of the members' health checks after "
+                                + Durations.format(RoomRule.FAILS_AFTER) + ": the old members stay registered"));
+                state.retryScheduled(nextPoll);
+            }
+            return Optional.of(nextPoll);
         }
 
-        /**
-         * Returns the health on which to decide, or nothing if it is unknown. A role can replace members without the permission
-         * to read their health.
-         */
-        private Optional<List<MemberHealth>> readHealth(Set<Member> old, RoomRule.Wait wait) {
+        @Override
+        public Optional<Duration> freeOnePlace(Set<Member> old) {
+            Set<Member> inService = Set.of();
             try {
-                return Optional.of(balancer().health());
+                inService = inService(balancer().health());
             } catch (RollcallException e) {
-                state.log().info("cannot read the health of the members: " + e.getMessage());
-                if (e.exit() == ExitCode.UNAVAILABLE && wait == RoomRule.Wait.NOT_BEGUN) {
-                    // The old members may be serving, and their places may stay empty for hours while AWS fails.
-                    return Optional.of(old.stream()
-                            .map(member -> new MemberHealth(member, MemberHealth.State.IN_SERVICE, "", ""))
-                            .toList());
-                }
-                // A denial does not pass, so it must not prolong the wait.
-                return e.exit() == ExitCode.REFUSED && wait == RoomRule.Wait.TIMED_OUT
-                        ? Optional.of(List.of())
-                        : Optional.empty();
+                logUnknownHealth(e);
             }
+            return deregisterOnly(RoomRule.unhealthyFirst(old, inService, 1));
+        }
+
+        private void logUnknownHealth(RollcallException failure) {
+            state.log().info("cannot read the health of the members: " + failure.getMessage());
         }
 
         private Optional<Duration> deregisterOnly(Set<Member> members) {
@@ -476,8 +481,8 @@ public final class LoadBalancerReconciler {
         }
     }
 
-    private static Set<Member> inService(Optional<List<MemberHealth>> all) {
-        return all.orElse(List.of()).stream()
+    private static Set<Member> inService(List<MemberHealth> all) {
+        return all.stream()
                 .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
                 .map(MemberHealth::member)
                 .collect(Collectors.toSet());

@@ -49,6 +49,7 @@ public final class LoadBalancerState {
     private Refusals refusals = Refusals.NONE;
     private Optional<SwitchOver> switchOver = Optional.empty();
     private OptionalLong roomWaitSince = OptionalLong.empty();
+    private boolean roomWaitLacksHealth;
     private Instant lastSuccess = Instant.EPOCH;
     private Optional<Instant> retryAt = Optional.empty();
     private long changes;
@@ -244,6 +245,17 @@ public final class LoadBalancerState {
                     RoomRule.LONGEST_WAIT);
         }
         roomWaitSince = OptionalLong.of(now);
+        roomWaitLacksHealth = false;
+    }
+
+    /** Begins that wait before any member has left, because AWS fails to report which members are healthy. */
+    synchronized void roomWaitBeganWithoutHealth(long now) {
+        roomWaitBegan(now);
+        roomWaitLacksHealth = true;
+    }
+
+    synchronized boolean roomWaitLacksHealth() {
+        return roomWaitSince.isPresent() && roomWaitLacksHealth;
     }
 
     synchronized void roomWaitEnded() {

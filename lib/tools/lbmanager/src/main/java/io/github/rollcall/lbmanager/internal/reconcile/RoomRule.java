@@ -3,6 +3,8 @@ package io.github.rollcall.lbmanager.internal.reconcile;
 import com.google.common.collect.Sets;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -71,6 +73,15 @@ final class RoomRule {
         // a new leader cannot tell such a member from a new one that it should wait for.
         int count = staying.isEmpty() ? half : old.size() - (registered.size() + 1) / 2;
         return unhealthyFirst(old, inService, Math.max(count, unhealthy.size()));
+    }
+
+    /** Returns true if no member leaves after this failure to read the health. A role can replace members without that permission. */
+    static boolean waitsForHealth(RollcallException failure, Wait wait) {
+        return switch (wait) {
+            case NOT_BEGUN -> failure.exit() == ExitCode.UNAVAILABLE;
+            case RUNNING -> true;
+            case TIMED_OUT -> failure.exit() != ExitCode.REFUSED;
+        };
     }
 
     /** Returns true if only old members are in service, and AWS has not finished the registration of another member. */
