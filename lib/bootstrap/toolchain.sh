@@ -20,11 +20,11 @@ Amazon Linux: dnf install maven)" 69
 }
 
 # Runs Maven in a folder of its own, silently; what it says is shown when it fails. For a run this short the JVM's second
-# compiler would only cost time, and so would the verification of Maven's own classes.
+# compiler would only cost time.
 maven() {
-  local folder=$1 quick="-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+  local folder=$1
   shift
-  if ! MAVEN_OPTS="$quick ${MAVEN_OPTS:-}" mvn -B -ntp -Dstyle.color=never "-Dmaven.repo.local=$JBANG_REPO" "$@" \
+  if ! MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -Dstyle.color=never "-Dmaven.repo.local=$JBANG_REPO" "$@" \
     >"$folder/maven.log" 2>&1 </dev/null; then
     cat "$folder/maven.log" >&2
     fail "Maven failed, see above" 69
