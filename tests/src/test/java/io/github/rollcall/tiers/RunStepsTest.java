@@ -186,6 +186,9 @@ class RunStepsTest {
         Files.createDirectories(classes);
         run("tests/run --quick", "ran 1");
         assertThat(classes).exists();
+
+        run("tests/run", "ran 1");
+        assertThat(classes).as("classes that a whole tier has not refreshed").doesNotExist();
     }
 
     private List<String> steps() throws IOException {
