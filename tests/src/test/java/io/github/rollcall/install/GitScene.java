@@ -22,7 +22,7 @@ abstract class GitScene {
         return run.out().strip();
     }
 
-    /** Keeps a command's git from compressing the jars of a publication again, which takes about 15 seconds for each push. */
+    /** Keeps a command's git from compressing the jars of a publication again, which takes about 10 seconds for each push. */
     static ToolRunner withoutCompression(ToolRunner command) {
         return command.env("GIT_CONFIG_COUNT", "2")
                 .env("GIT_CONFIG_KEY_0", "core.compression")
