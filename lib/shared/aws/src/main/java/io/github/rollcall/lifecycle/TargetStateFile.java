@@ -3,12 +3,13 @@ package io.github.rollcall.lifecycle;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.TextFiles;
+import io.github.rollcall.tool.internal.StateFile;
 import io.github.rollcall.tool.internal.StateFolders;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -51,10 +52,8 @@ record TargetStateFile(Path path) {
 
     void save(String instanceId, TargetState state) {
         try {
-            Path temporary = path.resolveSibling(
-                    path.getFileName() + "." + ProcessHandle.current().pid());
-            Files.writeString(temporary, instanceId + " " + state + "\n");
-            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+            // This thread also polls for notices, so it must not wait for the disk.
+            StateFile.at(path).writeWithoutSync((instanceId + " " + state + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             warn("write", e);
         }

@@ -3,11 +3,12 @@ package io.github.rollcall.lbmanager;
 import io.github.rollcall.etcd.EtcdState;
 import io.github.rollcall.lbmanager.internal.keys.ManagerRemedies;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.internal.StateFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -93,9 +94,9 @@ final class EtcdRestoreGuard {
         try {
             EtcdState now = etcd.get();
             String note = now.cluster() + " " + now.revision() + "\n";
-            Path whole = Files.writeString(folder.resolve(FILE + ".new"), note);
-            Files.setLastModifiedTime(whole, FileTime.from(now.at()));
-            Files.move(whole, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+            StateFile.at(folder.resolve(FILE))
+                    .with(next -> Files.setLastModifiedTime(next, FileTime.from(now.at())))
+                    .write(note.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             log.warn("cannot save etcd's revision", "folder", folder, "cause", e);
         }

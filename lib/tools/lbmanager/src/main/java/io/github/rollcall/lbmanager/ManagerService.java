@@ -80,6 +80,7 @@ public final class ManagerService implements Monitored {
 
     private final CompletableFuture<Void> keysLoaded = new CompletableFuture<>();
     private final CompletableFuture<Void> firstActive = new CompletableFuture<>();
+    private final CompletableFuture<Void> lastRevisionSaved = new CompletableFuture<>();
     private volatile Phase phase = Phase.STARTING;
 
     /**
@@ -138,6 +139,7 @@ public final class ManagerService implements Monitored {
         unused = keysLoaded.thenRun(() -> threads.start("similar-paths", this::watchSimilarPaths));
         leadership.start(activation, threads);
         Thread watching = threads.start("etcd", watcher::run);
+        threads.start("revision", this::saveRevisions);
         threads.watched(() -> {
             HeapTrimmer heap = HeapTrimmer.ofThisProcess();
             while (shutdown.sleepUnlessStopped(resync)) {
@@ -148,13 +150,13 @@ public final class ManagerService implements Monitored {
         monitoring.awaitStop(shutdown, log);
         CompletableFuture<Boolean> hasFinished = loop.stop().thenApply(idle -> true);
         watching.interrupt();
-        restoreGuard.noteRevision();
         if (!hasFinished
                 .completeOnTimeout(false, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join()) {
             log.warn("timed out waiting for AWS; changes in flight may still be applied");
         }
         leadership.resign();
+        lastRevisionSaved.join();
         monitoring.close();
         shutdown.throwFailure();
         return ExitCode.OK;
@@ -248,8 +250,19 @@ public final class ManagerService implements Monitored {
         firstActive.complete(null);
     }
 
+    /** Saves etcd's revision at each resync interval and at the stop. It waits for the disk, so it has its own thread. */
+    private void saveRevisions() {
+        try {
+            while (shutdown.sleepUnlessStopped(resync)) {
+                restoreGuard.noteRevision();
+            }
+            restoreGuard.noteRevision();
+        } finally {
+            lastRevisionSaved.complete(null);
+        }
+    }
+
     private void resync() {
-        restoreGuard.noteRevision();
         if (leadership.isContested()
                 && loop.isActive()
                 && stepDown.isDue(loop.lastRead(), loop.readProblems().values(), clock.instant())) {

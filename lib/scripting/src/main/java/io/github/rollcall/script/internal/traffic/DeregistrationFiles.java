@@ -5,13 +5,13 @@ import io.github.rollcall.script.internal.traffic.Deregistration.Intent;
 import io.github.rollcall.tool.Digests;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
-import java.io.FileOutputStream;
+import io.github.rollcall.tool.internal.StateFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -90,15 +90,10 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
         fields.setProperty("credentials", evidence.credentials());
         fields.setProperty("scope", evidence.scope());
         fields.setProperty("members", String.join(" ", evidence.members()));
-        Path next = Files.createTempFile(Files.createDirectories(folder), "next", ".tmp");
-        // Unlike a channel, this stream also works on an interrupted thread.
-        try (FileOutputStream out = new FileOutputStream(next.toFile())) {
-            fields.store(out, "A script took this member out. Delete this file if it is meant to stay out.");
-            out.getFD().sync();
-            Files.move(next, file(record.key()), StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        fields.store(content, "A script took this member out. Delete this file if it is meant to stay out.");
+        Files.createDirectories(folder);
+        StateFile.at(file(record.key())).ownerOnly().write(content.toByteArray());
     }
 
     /** Returns what the record with this key says about its account. */

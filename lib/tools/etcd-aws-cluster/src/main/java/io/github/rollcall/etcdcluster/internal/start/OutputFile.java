@@ -3,12 +3,12 @@ package io.github.rollcall.etcdcluster.internal.start;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -98,7 +98,7 @@ public final class OutputFile {
             if (kind == Kind.STREAM) {
                 Files.write(target, bytes, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
             } else if (!isUnchanged) {
-                replace(bytes);
+                StateFile.at(target).ownerOnly().with(this::setAttributes).write(bytes);
             }
             Log.of(given.toString()).info(isUnchanged ? "unchanged" : "written");
         } catch (IOException e) {
@@ -120,22 +120,11 @@ public final class OutputFile {
                 && Arrays.equals(Files.readAllBytes(target), bytes);
     }
 
-    private void replace(byte[] bytes) throws IOException {
-        Path next = Files.createTempFile(folder(), "." + target.getFileName() + ".", ".new");
-        try {
-            Files.write(next, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            if (Files.exists(target)) {
-                copyAttributes(next);
-            } else {
-                Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
-            }
-            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
+    private void setAttributes(Path next) throws IOException {
+        if (!Files.exists(target)) {
+            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
+            return;
         }
-    }
-
-    private void copyAttributes(Path next) throws IOException {
         PosixFileAttributes old = Files.readAttributes(target, PosixFileAttributes.class);
         PosixFileAttributeView view = Files.getFileAttributeView(next, PosixFileAttributeView.class);
         view.setPermissions(old.permissions());
