@@ -181,7 +181,7 @@ class TakeTurnsTest {
     }
 
     @Test
-    void inAnOutageTheHostRestartsAtOnceAndStaysRegistered() {
+    void withoutAHealthyHostTheHostRestartsAtOnceAndStaysRegistered() {
         Balancer old = aws.classic("old");
 
         String log = restartInShippedUnit(TURNS + " --elb old --linger 2m", run -> failEverywhere(api, old));
@@ -193,7 +193,7 @@ class TakeTurnsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void inAnOutageAStopThatNoUnitReportsAsARestartDrains(boolean isUnderSystemd) {
+    void withoutAHealthyHostAStopThatNoUnitReportsAsARestartDrains(boolean isUnderSystemd) {
         if (isUnderSystemd) {
             supervisor = new ShippedUnit(root)::runs;
         }
@@ -215,7 +215,7 @@ class TakeTurnsTest {
     }
 
     @Test
-    void anOutageThatAppearsDuringTheWaitEndsIt() {
+    void theFailureOfTheLastHealthyHostEndsTheWait() {
         api.with(LATER).failHealthChecks(LATER);
 
         restartInShippedUnit(TURNS, run -> time.after(ofSeconds(20), () -> api.failHealthChecks(ID)));
@@ -225,7 +225,7 @@ class TakeTurnsTest {
     }
 
     @Test
-    void anOutageInOneTargetDoesNotSkipTheDrainOfAnother() {
+    void aTargetWithoutAHealthyHostDoesNotSkipTheDrainOfAnother() {
         Balancer shared = aws.targetGroup("shared").with(EARLIER);
 
         restartInShippedUnit(TURNS + ",shared", run -> failEverywhere(api));
@@ -236,7 +236,7 @@ class TakeTurnsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Throttling", "ServiceUnavailable", "AccessDenied"})
-    void aFailedReadIsNotAnOutage(String error) {
+    void aFailedReadDoesNotShowThatNoHostIsHealthy(String error) {
         restartInShippedUnit(TURNS, run -> {
             failEverywhere(api);
             aws.fail(HEALTH, error, ofSeconds(5));
@@ -405,7 +405,7 @@ class TakeTurnsTest {
     }
 
     @Test
-    void withoutTheOptionAnOutageChangesNothing() {
+    void withoutTheOptionUnhealthyHostsChangeNothing() {
         restartInShippedUnit("--soft-drain --target-group api", run -> failEverywhere(api));
 
         assertThat(secondsUntilDeregistration()).isZero();

@@ -17,7 +17,7 @@
  *   <li>How long a failing withdrawal is retried: {@code Withdrawal}, {@code LeaveLimits}. Tested by
  *       {@code ServiceSequenceTest}.
  *   <li>A soft drain applies only without a notice, and ends early only if no member can serve: {@code LeaveLimits},
- *       {@code OutageProbe}. Tested by {@code SoftDrainTest}.
+ *       {@code EmptyTargetProbe}. Tested by {@code SoftDrainTest}.
  *   <li>Only the sequence and etcd's membership loop report that an instance is out: {@code LeaveSteps},
  *       {@code MembershipLoop}. Tested by {@code PackagesTest}.
  *   <li>When a hook needs a heartbeat or its completion: {@code HookRules}. Tested by {@code HookRulesTest}.

@@ -165,14 +165,14 @@ final class TargetRoute implements Route, Activity {
     @Override
     public LeaveOutcome observeSoftly(Period period, Duration timeout, Trigger trigger) {
         long start = period.nanoTime();
-        if (new OutageProbe(target, accepted.orElseThrow().watch).findsOutage(period, timeout)) {
+        if (new EmptyTargetProbe(target, accepted.orElseThrow().watch).findsEmptyTarget(period, timeout)) {
             log().warn(
                             "no other member can receive requests; ending the wait to shorten the outage",
                             "member",
                             target.member(),
                             "after",
                             period.since(start));
-            return LeaveOutcome.StillDraining.IN_OUTAGE;
+            return LeaveOutcome.StillDraining.TARGET_EMPTY;
         }
         if (period.isOver()) {
             return new LeaveOutcome.Withdrawn();

@@ -56,7 +56,7 @@ final class TurnRule {
         /** The restart can begin, but the host stays registered, because no other host could take its requests. */
         STAY_REGISTERED,
         /** No host is healthy. The host may leave. If this is true in every target, a known restart keeps it registered. */
-        OUTAGE,
+        NO_HEALTHY_HOST,
         WAIT
     }
 
@@ -98,7 +98,7 @@ final class TurnRule {
         }
 
         /** A host whose health is unknown may be serving. */
-        boolean isOutage() {
+        boolean hasNoHealthyHost() {
             return isOwnUnhealthy() && otherHealthy() == 0 && !states.containsValue(State.UNKNOWN);
         }
 
@@ -143,8 +143,8 @@ final class TurnRule {
      * @param linger is the time for which a restarting peer is no longer listed after its drain
      */
     static Verdict judge(Hosts hosts, Seen seen, long slot, Reserve reserve, Duration linger) {
-        if (hosts.isOutage()) {
-            return Verdict.OUTAGE;
+        if (hosts.hasNoHealthyHost()) {
+            return Verdict.NO_HEALTHY_HOST;
         }
         boolean areOnlyEarlierHostsHealthy = hosts.otherHealthy() > 0 && hosts.healthyAfterOwn(slot) == 0;
         if (hosts.isOwnUnhealthy() && areOnlyEarlierHostsHealthy && seen.responses < RESPONSES_UNHEALTHY) {

@@ -29,7 +29,7 @@ public sealed interface LeaveOutcome {
         /** The timeout is over. */
         AT_TIMEOUT,
         /** No other member can receive requests, so a longer wait would prolong an outage. */
-        IN_OUTAGE
+        TARGET_EMPTY
     }
 
     /** The instance may still be registered. */

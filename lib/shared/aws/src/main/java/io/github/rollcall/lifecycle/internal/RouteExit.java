@@ -240,7 +240,7 @@ final class RouteExit {
 
     /** A linger would prolong an outage, as the wait for the drain would. */
     boolean needsLinger() {
-        return hadTraffic() && state.outcome() != LeaveOutcome.StillDraining.IN_OUTAGE;
+        return hadTraffic() && state.outcome() != LeaveOutcome.StillDraining.TARGET_EMPTY;
     }
 
     void logAbandoned() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * @param watch the watch of the same drain, with which the probe shares what it knows about throttling
  */
 @NullMarked
-record OutageProbe(Target target, TrafficWatch watch) {
+record EmptyTargetProbe(Target target, TrafficWatch watch) {
     /** The first time lets the deregistration take effect. The later ones find hosts whose stop AWS shows late. */
     private static final List<Duration> READ_TIMES =
             Stream.of(5, 7, 10, 15).map(Duration::ofSeconds).toList();
@@ -29,15 +29,15 @@ record OutageProbe(Target target, TrafficWatch watch) {
     private static final int JITTER_MILLIS = 500;
 
     private enum Verdict {
-        OUTAGE,
+        EMPTY,
         READ_AGAIN,
         STOP_READING
     }
 
     /** Returns true as soon as a response shows that every member is draining or unused. Call it right after the deregistration. */
-    boolean findsOutage(Period period, Duration timeout) {
+    boolean findsEmptyTarget(Period period, Duration timeout) {
         Member own = target.member();
-        // AWS ignores the registration of a draining address, so an early restart would not end the outage.
+        // AWS ignores the registration of a draining address, so an early restart would leave the target empty.
         if (own == null || IpAddress.canonical(own.id()) != null || watch.wasThrottled()) {
             return false;
         }
@@ -54,7 +54,7 @@ record OutageProbe(Target target, TrafficWatch watch) {
             }
             Verdict verdict = read(own);
             if (verdict != Verdict.READ_AGAIN) {
-                return verdict == Verdict.OUTAGE;
+                return verdict == Verdict.EMPTY;
             }
         }
         return false;
@@ -73,7 +73,7 @@ record OutageProbe(Target target, TrafficWatch watch) {
         }
     }
 
-    /** The members include this instance, so a response that does not confirm its deregistration never shows an outage. */
+    /** The members include this instance, so a response that does not confirm its deregistration never shows an empty target. */
     private static Verdict judge(Member own, List<MemberHealth> members) {
         List<MemberHealth> used = members.stream()
                 .filter(health -> health.state() != State.UNUSED && health.state() != State.ABSENT)
@@ -82,6 +82,6 @@ record OutageProbe(Target target, TrafficWatch watch) {
             // The drain is probably over, which the watch confirms.
             return Verdict.STOP_READING;
         }
-        return used.stream().allMatch(health -> health.state() == State.DRAINING) ? Verdict.OUTAGE : Verdict.READ_AGAIN;
+        return used.stream().allMatch(health -> health.state() == State.DRAINING) ? Verdict.EMPTY : Verdict.READ_AGAIN;
     }
 }
