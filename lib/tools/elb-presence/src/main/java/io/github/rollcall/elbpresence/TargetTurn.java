@@ -6,6 +6,9 @@ import io.github.rollcall.elbpresence.TurnRule.Hosts;
 import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Seen;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
+import io.github.rollcall.elbpresence.WaitRule.AwsOutage;
+import io.github.rollcall.elbpresence.WaitRule.Capacity;
+import io.github.rollcall.elbpresence.WaitRule.TargetState;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.loadbalancer.internal.MemberListing;
 import io.github.rollcall.tool.ExitCode;
@@ -34,9 +37,6 @@ final class TargetTurn {
         READ,
         DEREGISTRATION
     }
-
-    /** The read at the signal and those of three slots span at least 30 seconds. */
-    private static final int FAILURES_OF_OUTAGE = 4;
 
     /** A request counts as failed until AWS responds, because it may hang. A late response still ends the series. */
     private final Map<Request, Integer> failuresInARow = new ConcurrentHashMap<>();
@@ -127,24 +127,14 @@ final class TargetTurn {
         }
     }
 
-    boolean isAwsFailing() {
-        return failuresInARow.values().stream().anyMatch(count -> count >= FAILURES_OF_OUTAGE);
-    }
-
-    /** Returns true if the last response, which may have been late, has shown no healthy host. */
-    synchronized boolean hasNoHealthyHost() {
-        return latest.filter(Hosts::isOutage).isPresent();
-    }
-
-    /** Returns true if the last read has shown too few other healthy hosts. */
-    synchronized boolean lacks(Reserve reserve) {
-        return latest.isPresent() && mayLack(reserve);
-    }
-
-    /** Returns true if the last read has shown too few other healthy hosts, or has failed for a reason that may pass. */
-    synchronized boolean mayLack(Reserve reserve) {
-        return latest.map(hosts -> hosts.otherHealthy() < seen.needed(reserve, hosts))
-                .orElseGet(() -> failure.filter(TargetTurn::isLasting).isEmpty());
+    /** Returns the state after the last response, which may have been late. */
+    synchronized TargetState state(Reserve reserve) {
+        Capacity unread = failure.filter(TargetTurn::isLasting).isPresent() ? Capacity.IGNORED : Capacity.UNKNOWN;
+        return new TargetState(
+                latest.map(hosts -> Capacity.of(hosts, seen, reserve)).orElse(unread),
+                AwsOutage.of(
+                        failuresInARow.getOrDefault(Request.READ, 0),
+                        failuresInARow.getOrDefault(Request.DEREGISTRATION, 0)));
     }
 
     /** Describes what the host waits for in this target. */

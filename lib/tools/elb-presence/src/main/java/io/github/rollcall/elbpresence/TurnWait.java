@@ -3,12 +3,16 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.elbpresence.TargetTurn.Departure;
 import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
+import io.github.rollcall.elbpresence.WaitRule.Stay;
+import io.github.rollcall.elbpresence.WaitRule.Stop;
+import io.github.rollcall.elbpresence.WaitRule.TargetState;
 import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.internal.SystemdStop;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +26,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Keeps a restarting host in service until {@link TurnRule} lets it leave all its targets in the same slot. For one stop. */
+/**
+ * Keeps a restarting host in service until {@link TurnRule} lets it leave all its targets in the same slot, or {@link WaitRule} ends
+ * the wait. For one stop.
+ */
 @NullMarked
 final class TurnWait {
     /**
@@ -35,9 +42,6 @@ final class TurnWait {
 
     /** The hosts of a fleet spread their requests over this part of a slot. */
     private static final int JITTER_MILLIS = 2_000;
-
-    /** Half of the hosts must stay for this long. The rest of the wait allows one more restart with its health checks. */
-    private static final Duration FULL_RESERVE = Duration.ofMinutes(7);
 
     /** The unit's mark of a final stop is a file, which is polled. */
     private static final Duration MARK_POLL = Duration.ofSeconds(1);
@@ -98,7 +102,7 @@ final class TurnWait {
                 period.timeline());
         // This read also finds a peer that leaves in the first slot, and is no longer listed afterwards.
         read(0);
-        Optional<Turn> turn = turnInOutage();
+        Optional<Turn> turn = turnWithoutHealthyHost();
         if (turn.isEmpty()) {
             show("half of the hosts must stay in service");
         }
@@ -124,16 +128,14 @@ final class TurnWait {
         return verdicts;
     }
 
-    /**
-     * If no target has a healthy host, a wait or a drain would only delay the repair. A stop that may be final must still deregister
-     * and drain, because a load balancer without healthy targets can send requests to all of them.
-     */
-    private Optional<Turn> turnInOutage() {
-        if (period.isOver() || !systemd.isRestart() || !targets.stream().allMatch(TargetTurn::hasNoHealthyHost)) {
+    private Optional<Turn> turnWithoutHealthyHost() {
+        Map<Target, TargetState> states = states();
+        Optional<Stay> stay = WaitRule.withoutHealthyHost(stop(), states.values());
+        if (period.isOver() || stay.isEmpty()) {
             return Optional.empty();
         }
         log.info("no host is healthy, so the restart does not wait for a turn or a drain");
-        return Optional.of(new Turn(asSet(targets), Set.of()));
+        return Optional.of(staying(stay.get(), states));
     }
 
     private Optional<Turn> awaitNextSlot() {
@@ -149,27 +151,31 @@ final class TurnWait {
             return Optional.empty();
         }
         Map<TargetTurn, Verdict> verdicts = read(slot);
-        return turnInOutage().or(() -> turnInSlot(verdicts, begin)).or(this::turnWithoutAws);
+        return turnWithoutHealthyHost().or(() -> turnInSlot(verdicts, begin)).or(this::turnInAwsOutage);
     }
 
-    /** The restart may be a repair, and AWS may fail for hours. */
-    private Optional<Turn> turnWithoutAws() {
-        List<TargetTurn> failing = where(TargetTurn::isAwsFailing);
-        if (period.isOver() || !systemd.isRestart() || failing.isEmpty()) {
+    private Optional<Turn> turnInAwsOutage() {
+        Map<Target, TargetState> states = states();
+        Optional<Stay> stay = WaitRule.inAwsOutage(stop(), states.values());
+        if (period.isOver() || stay.isEmpty()) {
             return Optional.empty();
         }
         log.warn(
                 "AWS is failing, so the restart no longer waits for its turn",
                 "target",
-                failing.get(0).target().label(),
+                select(states, TargetState::isAwsFailing).iterator().next().label(),
                 "after",
                 period.since(start));
-        return Optional.of(withoutLeaving());
+        return Optional.of(staying(stay.get(), states));
     }
 
-    /** Keeps the host in every target that it has not already left. */
-    private Turn withoutLeaving() {
-        return new Turn(asSet(where(target -> !deregistered.contains(target.target()))), Set.copyOf(deregistered));
+    private Turn staying(Stay stay, Map<Target, TargetState> states) {
+        return switch (stay) {
+            case EVERYWHERE -> new Turn(states.keySet(), Set.of());
+            case UNLESS_DEREGISTERED ->
+                new Turn(asSet(where(target -> !deregistered.contains(target.target()))), Set.copyOf(deregistered));
+            case WHERE_NEEDED -> new Turn(select(states, TargetState::mayNeedHost), Set.of());
+        };
     }
 
     private Optional<Turn> turnInSlot(Map<TargetTurn, Verdict> verdicts, Instant begin) {
@@ -219,10 +225,22 @@ final class TurnWait {
                 "the wait for its turn has expired; restarting although requests may fail: " + describe(targets),
                 "after",
                 period.since(start));
-        // If no target lacks healthy hosts, the other hosts may be waiting too, and all waits expire together.
-        return systemd.isRestart() && where(target -> target.lacks(reserve())).isEmpty()
-                ? withoutLeaving()
-                : new Turn(asSet(where(target -> target.mayLack(reserve()))), Set.of());
+        Map<Target, TargetState> states = states();
+        return staying(WaitRule.atExpiry(stop(), states.values()), states);
+    }
+
+    /** Returns a snapshot, because a late response can arrive during a decision. */
+    private Map<Target, TargetState> states() {
+        Map<Target, TargetState> states = new LinkedHashMap<>();
+        targets.forEach(target -> states.put(target.target(), target.state(reserve())));
+        return states;
+    }
+
+    private static Set<Target> select(Map<Target, TargetState> states, Predicate<TargetState> condition) {
+        return states.entrySet().stream()
+                .filter(entry -> condition.test(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private List<TargetTurn> where(Predicate<TargetTurn> condition) {
@@ -234,11 +252,11 @@ final class TurnWait {
     }
 
     private Reserve reserve() {
-        if (period.since(start).compareTo(FULL_RESERVE) < 0) {
-            return Reserve.HALF;
-        }
-        // The reserve stays registered at the expiry, so it must be small if the stop may be final.
-        return systemd.isRestart() ? Reserve.ONE_UNLESS_INITIAL : Reserve.ONE;
+        return WaitRule.reserve(stop(), period.since(start));
+    }
+
+    private Stop stop() {
+        return systemd.isRestart() ? Stop.RESTART : Stop.MAY_BE_FINAL;
     }
 
     private String describe(List<TargetTurn> some) {

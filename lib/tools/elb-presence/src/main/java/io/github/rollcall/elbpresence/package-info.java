@@ -8,8 +8,8 @@
  *       {@code PresenceDaemonTest}.
  *   <li>Which outcome a target or a set of keys has: {@code TargetRoute}, {@code KeyRoute}. Tested by {@code TargetRouteTest},
  *       {@code KeyRouteTest}.
- *   <li>When a restarting host may leave, and where it stays registered: {@code TurnRule}, {@code TurnWait}. Tested by
- *       {@code TurnRuleTest}, {@code TakeTurnsTest}, {@code TurnCampaignTest}.
+ *   <li>When a restarting host may leave, and where it stays registered: {@code TurnRule}, {@code WaitRule}. Tested by
+ *       {@code TurnRuleTest}, {@code WaitRuleTest}, {@code TakeTurnsTest}, {@code TurnCampaignTest}.
  *   <li>elb-presence does not undo a removal by another client: {@code TargetRegistration}. Tested by
  *       {@code RegistrationStagesTest}.
  *   <li>A process undoes its predecessor's deregistration, whatever a read says: {@code DepartureMark}, {@code DepartureReversal}.
