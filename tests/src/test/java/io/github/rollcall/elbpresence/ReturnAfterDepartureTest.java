@@ -125,6 +125,23 @@ class ReturnAfterDepartureTest {
         assertThat(log).containsSubsequence("tg/api: registered", "elb-presence: ready");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHealthyHostIsReadyWhileChangesFail(boolean hasFileFromBeforeARollback) throws IOException {
+        if (hasFileFromBeforeARollback) {
+            Files.writeString(state.resolve(".left-tg%2Fapi"), ID);
+        }
+        aws.fail(request -> request.getClass().getSimpleName().matches("(Der|R)egister.*"), "ServiceUnavailable");
+        serveAndStop(ALL);
+
+        assertThat(InProcess.logOf(() -> runFor(ofSeconds(20), ALL))).contains("elb-presence: ready");
+
+        aws.heal();
+        time.sleep(ofMinutes(8));
+        assertThat(aws.calls(REGISTER)).anyMatch(StrictAws.Call::isAccepted);
+        assertThat(state).isEmptyDirectory();
+    }
+
     @Test
     void aLaggingReadIsStillCheckedAgainBeforeTheProcessIsReady() {
         aws.lag(ofSeconds(8));

@@ -4,70 +4,50 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.Log;
-import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.internal.StateFolders;
-import java.io.IOException;
 import java.net.URLEncoder;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Remembers that a deregistration was sent to one target, until a registration has undone it. A file in the unit's state folder passes
- * this on to the next process. The file names the member, so a copy in a machine image has no effect. Thread-safe.
+ * Remembers that a deregistration was sent to one target, and whether AWS has accepted it, until a registration has undone it. The
+ * files name the member, so a copy in a machine image has no effect. Thread-safe.
  */
 @NullMarked
 final class DepartureMark {
-    private final Log log;
-    private final Optional<Path> file;
-    private volatile String member = "";
+    private final MarkFile sent;
 
-    /** Reads the mark of a target. Without a usable state folder, the mark lasts only as long as this process. */
+    /** This is a second file, because version 0.14.0 ignores a first file that contains more than the member. */
+    private final MarkFile accepted;
+
+    /** Reads the mark of a target. */
     DepartureMark(Map<String, String> environment, String label) {
-        log = Log.of(label);
-        file = locate(environment, label);
-        withFile(path -> member = Files.exists(path) ? Files.readString(path).strip() : "");
-    }
-
-    private static Optional<Path> locate(Map<String, String> environment, String label) {
-        try {
-            return StateFolders.file(environment, ".deregistered-" + URLEncoder.encode(label, UTF_8));
-        } catch (InvalidPathException notOfTheLocale) {
-            return Optional.empty();
-        }
+        String target = URLEncoder.encode(label, UTF_8);
+        sent = new MarkFile(environment, ".deregistered-" + target, Log.of(label));
+        accepted = new MarkFile(environment, ".left-" + target, Log.of(label));
     }
 
     boolean isSetFor(Member own) {
-        return member.equals(own.id());
+        return sent.line().equals(own.id());
     }
 
-    /** A repeated deregistration does not write again, because a kill could then leave the file empty. */
+    boolean isAcceptedFor(Member own) {
+        return isSetFor(own) && accepted.line().equals(own.id());
+    }
+
     void set(Member own) {
         if (!isSetFor(own)) {
-            member = own.id();
-            withFile(path -> Files.writeString(path, own.id() + "\n"));
+            // After a rollback, version 0.14.0 deletes only the first file.
+            accepted.clear();
+            sent.set(own.id());
         }
     }
 
+    void setAccepted(Member own) {
+        accepted.set(own.id());
+    }
+
     void clear() {
-        member = "";
-        withFile(Files::deleteIfExists);
-    }
-
-    private interface FileAction {
-        void run(Path path) throws IOException;
-    }
-
-    private void withFile(FileAction action) {
-        file.ifPresent(path -> {
-            try {
-                action.run(path);
-            } catch (IOException e) {
-                log.debug("cannot use " + path + ": " + RollcallException.reason(e));
-            }
-        });
+        sent.clear();
+        accepted.clear();
     }
 }

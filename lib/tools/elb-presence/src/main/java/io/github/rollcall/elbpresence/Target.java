@@ -208,12 +208,19 @@ final class Target {
     private void markAndDeregister(Resolved found) {
         departure.set(found.member);
         found.loadBalancer.deregister(List.of(found.member));
+        departure.setAccepted(found.member);
     }
 
     /** Returns true if this process or its predecessor has sent a deregistration that may still be in effect. */
     boolean mayHaveLeft() {
         Member own = member;
         return own != null && departure.isSetFor(own);
+    }
+
+    /** Returns true if {@link #mayHaveLeft} is true, and AWS has accepted that deregistration. */
+    boolean hasLeft() {
+        Member own = member;
+        return own != null && departure.isAcceptedFor(own);
     }
 
     /** Does nothing after the end of the period, because a new departure may have begun. */

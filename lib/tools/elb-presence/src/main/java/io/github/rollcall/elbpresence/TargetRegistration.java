@@ -273,8 +273,9 @@ final class TargetRegistration implements Activity {
         return current != null && current.kind() == Failure.Kind.PERMANENT;
     }
 
+    /** A deregistration that has failed is no reason to distrust the health, although it is still reversed. */
     private boolean isConfirmed() {
-        return stage == Stage.SEEN && !reversal.isDue();
+        return stage == Stage.SEEN && !(reversal.isDue() && target.hasLeft());
     }
 
     private boolean isShownAsRegistered() {
