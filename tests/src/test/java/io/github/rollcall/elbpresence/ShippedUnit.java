@@ -14,14 +14,27 @@ record ShippedUnit(Path root) {
     SimulatedPresence runs(SimulatedPresence tool) {
         tool.timing().readEnvironment(Map.of("INVOCATION_ID", INVOCATION, "STATE_DIRECTORY", root.toString()));
         tool.timing().fileSystemRoot = root;
+        boot("first");
         return tool;
+    }
+
+    void boot(String id) {
+        write("proc/sys/kernel/random/boot_id", id + "\n");
     }
 
     /** Does what the unit's {@code ExecStop=} does in a restart. */
     void reportRestart() {
+        write("run/rollcall-restart-" + INVOCATION, "");
+    }
+
+    void reportFinalStop() {
+        write("run/rollcall-stop-" + INVOCATION, "");
+    }
+
+    void write(String file, String text) {
         try {
-            Files.writeString(
-                    Files.createDirectories(root.resolve("run")).resolve("rollcall-restart-" + INVOCATION), "");
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.writeString(root.resolve(file), text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -44,6 +44,11 @@ class TurnCampaignTest {
     private static final Duration SAMPLE = ofMillis(500);
     private static final List<String> THROTTLED = List.of(
             "", StrictAws.ANY, "DescribeTargetHealth", "DeregisterTargets", "DeregisterInstancesFromLoadBalancer");
+    private static final List<String> CHANGES = List.of(
+            "RegisterTargets",
+            "DeregisterTargets",
+            "RegisterInstancesWithLoadBalancer",
+            "DeregisterInstancesFromLoadBalancer");
 
     enum Targets {
         INSTANCES("--target-group web"),
@@ -117,6 +122,29 @@ class TurnCampaignTest {
                 time.checkAtEveryStep(fleet::requireHealthyMembers);
 
                 fleet.restartDuring(outage, outage == Outage.STALE ? 1 : fleet.hosts.size());
+
+                assertThat(fleet.faults).as("seed %d", seed).isEmpty();
+            }
+        }
+    }
+
+    /** A daemon needs up to 20 seconds to become ready while reads work, and an earlier restart takes no turns. */
+    @ParameterizedTest
+    @CsvSource({"DOWN, 1", "CHANGES, 30", "STALLED, 30", "SLOW_AND_STALLED, 60"})
+    void repeatedRestartsNeverEmptyATarget(String fault, int leastSeconds, @TempDir Path root) throws IOException {
+        for (int seed = 0; seed < Tier.size(5, 50); seed++) {
+            try (Simulation time = new Simulation(seed * 7919L + fault.hashCode())) {
+                Fleet fleet = inShippedUnits(time, seed, root);
+                time.checkAtEveryStep(fleet::requireHealthyMembers);
+                Duration length =
+                        ofSeconds(seed % 10 == 9 ? 900 : 100 + time.random().nextInt(300));
+                if (fault.equals("CHANGES")) {
+                    CHANGES.forEach(operation -> fleet.aws.fail(operation, "ServiceUnavailable", length));
+                } else {
+                    Outage.valueOf(fault).begin(fleet.aws, length);
+                }
+
+                fleet.restartRepeatedly(length, ofSeconds(leastSeconds));
 
                 assertThat(fleet.faults).as("seed %d", seed).isEmpty();
             }
@@ -250,7 +278,27 @@ class TurnCampaignTest {
             List<Host> restarted = hosts.subList(0, count);
             int skew = random.nextBoolean() ? 1 : 20_000;
             restarted.forEach(host -> time.after(ofMillis(random.nextInt(skew)), host::signal));
-            Duration end = time.elapsed().plus(length).plusMinutes(10);
+            awaitReturn(restarted, length.plusMinutes(10));
+        }
+
+        /** Each host restarts again soon after each start, as in a deployment and its rollback, until the time is over. */
+        void restartRepeatedly(Duration length, Duration leastUptime) {
+            hosts.forEach(host -> time.after(ofMillis(random.nextInt(20_000)), host::signal));
+            Duration end = time.elapsed().plus(length);
+            while (faults.isEmpty() && time.elapsed().compareTo(end) < 0) {
+                for (Host host : hosts) {
+                    host.follow();
+                    if (host.hasRunFor(leastUptime) && random.nextInt(20) == 0) {
+                        host.signal();
+                    }
+                }
+                time.sleep(SAMPLE);
+            }
+            awaitReturn(hosts, ofMinutes(10));
+        }
+
+        private void awaitReturn(List<Host> restarted, Duration limit) {
+            Duration end = time.elapsed().plus(limit);
             while (faults.isEmpty() && !restarted.stream().allMatch(Host::isBack)) {
                 time.sleep(SAMPLE);
                 hosts.forEach(Host::follow);
@@ -296,6 +344,7 @@ class TurnCampaignTest {
 
             private SimulatedPresence.Run run;
             private Phase phase = Phase.OLD;
+            private Duration restartedAt = Duration.ZERO;
 
             Host(int number) {
                 ip = "10.0.0." + (number + 1);
@@ -309,7 +358,12 @@ class TurnCampaignTest {
                 if (protocol == Protocol.PAUSES) {
                     run.host().clockError(time.elapsed().negated());
                 }
+                phase = Phase.OLD;
                 run.signal();
+            }
+
+            boolean hasRunFor(Duration uptime) {
+                return phase == Phase.NEW && time.elapsed().minus(restartedAt).compareTo(uptime) >= 0;
             }
 
             void recover() {
@@ -321,6 +375,7 @@ class TurnCampaignTest {
                     phase = Phase.DOWN;
                     time.after(RESTART, () -> {
                         phase = Phase.NEW;
+                        restartedAt = time.elapsed();
                         recover();
                         run = tool.daemon(instance);
                     });

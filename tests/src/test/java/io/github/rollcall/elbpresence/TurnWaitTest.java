@@ -93,8 +93,9 @@ class TurnWaitTest {
             }
         };
         SystemdStop systemd = new SystemdStop(notifier, Map.of("INVOCATION_ID", "a1"), root);
+        OutageMark mark = new OutageMark(Map.of(), root, host);
         TurnWait wait = new TurnWait(
-                List.of(target), new TimingOptions(), systemd, Period.endless(host), host::start, text -> {});
+                List.of(target), new TimingOptions(), systemd, mark, Period.endless(host), host::start, text -> {});
         host.start("wait", () -> result.complete(wait.run()));
         time.sleep(ofSeconds(3));
     }

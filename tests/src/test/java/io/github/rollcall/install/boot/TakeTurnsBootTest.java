@@ -84,6 +84,9 @@ class TakeTurnsBootTest extends TurnScene {
         host.guest().eventually("the new daemon has failed to read", () -> host.guest()
                 .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(host.unit(), "InvocationID"))
                 .contains("server error"));
+        assertThat(host.show(host.unit(), "StatusText")).contains("not confirmed");
+        assertThat(host.stopBy("systemctl restart nginx")).contains("no longer waits for its turn");
+        host.guest().awaitActive(host.unit());
         assertThat(aws.calls("DeregisterTargets")).isZero();
         assertThat(status()).isEqualTo(200);
 
@@ -93,6 +96,7 @@ class TakeTurnsBootTest extends TurnScene {
         host.guest().sh("systemctl start nginx");
         host.guest().eventually("the host has registered without a read", () -> !balancer.registered()
                 .isEmpty());
+        assertThat(host.show(host.unit(), "ActiveState")).isEqualTo("activating");
     }
 
     private void restartTogether(Host... hosts) {

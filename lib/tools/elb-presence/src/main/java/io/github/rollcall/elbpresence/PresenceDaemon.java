@@ -41,11 +41,15 @@ final class PresenceDaemon implements Participant {
     private final Lifecycle lifecycle;
     private final Monitoring monitoring;
     private final Wakeup wakeup;
+    private final OutageMark outageMark;
     private final AtomicInteger internalErrorCode = new AtomicInteger(ExitCode.OK);
     private final Threads threads = new Threads(this::internalError);
     private volatile List<? extends Activity> activities;
     private volatile Optional<SupervisedCommand> command = Optional.empty();
     private volatile Optional<Readiness> latestReadiness = Optional.empty();
+
+    /** This is true if the daemon has told systemd that it has started before it was ready. */
+    private volatile boolean hasStartedEarly;
 
     /** The value says what a stop waits for. It is empty without {@code --take-turns}, and after the wait. */
     private volatile Optional<String> turnWait;
@@ -70,6 +74,7 @@ final class PresenceDaemon implements Participant {
         this.lifecycle = lifecycle;
         this.monitoring = monitoring;
         this.wakeup = new Wakeup(timeline);
+        this.outageMark = new OutageMark(timing.variables(), timing.fileSystemRoot, timeline);
         this.activities = registrations(Period.endless(timeline));
         this.turnWait = timing.takeTurns ? Optional.of("waiting for its turn to restart") : Optional.empty();
     }
@@ -93,10 +98,21 @@ final class PresenceDaemon implements Participant {
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
             AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
         }
+        startEarlyInOutage();
         ServiceSequence sequence =
                 new ServiceSequence(lifecycle, timing.policy(timing.stopTimeout), shutdown, wakeup, log);
         sequence.watchNotices(this, () -> {});
         return sequence.runDaemon(this, monitoring);
+    }
+
+    /** The daemon cannot become ready while reads fail, and a unit that is still starting cannot report its next restart. */
+    private void startEarlyInOutage() {
+        if (timing.takeTurns && outageMark.isValid() && !shutdown.isRequested()) {
+            String status = "started during an outage of AWS; the health of the instance is not confirmed";
+            monitoring.ready(status);
+            hasStartedEarly = true;
+            log.info(status);
+        }
     }
 
     private void start(String name, Runnable task) {
@@ -135,6 +151,9 @@ final class PresenceDaemon implements Participant {
             return;
         }
         readiness.announceIfReady();
+        if (readiness.isAnnounced()) {
+            outageMark.clear();
+        }
         isInService.accept(readiness.isInServiceEverywhere());
     }
 
@@ -178,13 +197,17 @@ final class PresenceDaemon implements Participant {
     @Override
     public void awaitTurn(Period period) {
         try {
+            outageMark.clear();
             // systemd skips ExecStop= for a unit that is still starting, so its stop would look like a restart.
             boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
-            if (timing.takeTurns && isReady && shutdown.signal().isPresent()) {
+            if (timing.takeTurns
+                    && (isReady || hasStartedEarly)
+                    && shutdown.signal().isPresent()) {
                 TurnWait wait = new TurnWait(
                         targets,
                         timing,
                         new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot),
+                        outageMark,
                         period.orUntil(() -> !isServing()),
                         this::start,
                         text -> turnWait = Optional.of(text));

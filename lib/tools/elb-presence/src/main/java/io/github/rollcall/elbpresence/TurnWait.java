@@ -55,6 +55,7 @@ final class TurnWait {
     private final List<TargetTurn> targets;
     private final TimingOptions timing;
     private final SystemdStop systemd;
+    private final OutageMark outageMark;
     private final Period period;
     private final BiConsumer<String, Runnable> threads;
     private final Consumer<String> statusPage;
@@ -74,6 +75,7 @@ final class TurnWait {
             List<Target> targets,
             TimingOptions timing,
             SystemdStop systemd,
+            OutageMark outageMark,
             Period period,
             BiConsumer<String, Runnable> threads,
             Consumer<String> statusPage) {
@@ -82,6 +84,7 @@ final class TurnWait {
                 .toList();
         this.timing = timing;
         this.systemd = systemd;
+        this.outageMark = outageMark;
         this.period = period.orUntil(systemd::isFinal);
         this.threads = threads;
         this.statusPage = statusPage;
@@ -166,6 +169,9 @@ final class TurnWait {
                 select(states, TargetState::isAwsFailing).iterator().next().label(),
                 "after",
                 period.since(start));
+        if (WaitRule.needsEarlyStart(states.values())) {
+            outageMark.set();
+        }
         return Optional.of(staying(stay.get(), states));
     }
 

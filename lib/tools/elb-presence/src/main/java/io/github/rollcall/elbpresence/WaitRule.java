@@ -105,6 +105,14 @@ final class WaitRule {
         return stop == Stop.RESTART && isFailing ? Optional.of(Stay.UNLESS_DEREGISTERED) : Optional.empty();
     }
 
+    /**
+     * Returns true if the process after {@link #inAwsOutage} must tell systemd that it has started before it is ready. If reads work,
+     * that process waits for the health as usual, so that a roll still stops at a broken release.
+     */
+    static boolean needsEarlyStart(Collection<TargetState> targets) {
+        return targets.stream().anyMatch(target -> target.outage == AwsOutage.READS);
+    }
+
     /** If no target lacks healthy hosts, the other hosts may be waiting too, and all waits expire together. */
     static Stay atExpiry(Stop stop, Collection<TargetState> targets) {
         boolean lacksHosts = targets.stream().anyMatch(target -> target.capacity.isTooLow());

@@ -14,6 +14,7 @@
  *       {@code RegistrationStagesTest}.
  *   <li>A process undoes its predecessor's deregistration, whatever a read says: {@code DepartureMark}, {@code DepartureReversal}.
  *       Tested by {@code ReturnAfterDepartureTest}.
+ *   <li>A second restart during an outage of AWS is recognized: {@code OutageMark}. Tested by {@code RestartInOutageTest}.
  * </ul>
  */
 package io.github.rollcall.elbpresence;
