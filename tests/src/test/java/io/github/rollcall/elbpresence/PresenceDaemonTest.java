@@ -14,10 +14,12 @@ import io.github.rollcall.harness.aws.ScalingInstance;
 import io.github.rollcall.harness.aws.SimulatedPresence;
 import io.github.rollcall.harness.aws.SimulatedPresence.Run;
 import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.TargetGroupClient.Ref;
 import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.Durations;
+import io.github.rollcall.tool.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -263,5 +265,46 @@ class PresenceDaemonTest {
         assertThat(log.lines().filter(line -> line.contains("before the deadline")))
                 .hasSize(advice.isEmpty() ? 0 : 1)
                 .allMatch(line -> line.contains(advice));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "down, true",
+        "hanging, true",
+        "failing registration, true",
+        "initial, true",
+        "initial and missing, true",
+        "unhealthy and then down, true",
+        "initial and unhealthy, false",
+        "down and then unhealthy, false",
+        "removed, false",
+        "denied read, false",
+        "healthy, false"
+    })
+    void onlyAWaitForAwsExtendsTheStart(String scene, boolean isExtended) {
+        Balancer second = aws.targetGroup("second");
+        api.healthyAfter(ofMinutes(scene.matches("initial.*|removed") ? 60 : 0));
+        if (scene.contains("unhealthy")) {
+            second.with(ID).failHealthChecks(ID);
+        }
+        switch (scene) {
+            case "down" -> aws.down(ofMinutes(60));
+            case "hanging" -> aws.slow(ofMinutes(5), ofMinutes(60));
+            case "failing registration" -> aws.fail("RegisterTargets", "ServiceUnavailable", ofMinutes(60));
+            case "initial and missing" -> aws.delete(second);
+            case "unhealthy and then down" -> time.after(ofSeconds(20), () -> aws.down(ofMinutes(60)));
+            case "down and then unhealthy" -> aws.down(ofSeconds(20));
+            case "removed" -> time.after(ofSeconds(20), () -> api.deregister(new Member(ID, null)));
+            case "denied read" -> aws.deny(HEALTH);
+            default -> {}
+        }
+
+        start("api second", "", NOTICES);
+        time.sleep(ofSeconds(89));
+
+        List<TargetRegistration> registrations =
+                daemon.activities().stream().map(TargetRegistration.class::cast).toList();
+        assertThat(new Readiness(registrations, monitoring, Log.of("test")).isWaitingForAws())
+                .isEqualTo(isExtended);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.NotifySocket;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.file.Files;
@@ -224,5 +225,20 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
         assertThat(again.signal("TERM").exit()).isZero();
 
         assertThat(moto.members(web)).isEmpty();
+    }
+
+    @Test
+    void theStartOfACommandIsExtendedWhileAwsFails() {
+        aws.unavailable("DescribeInstanceHealth", ALWAYS);
+        try (NotifySocket systemd = new NotifySocket(folder)) {
+            Run run = closedAfterwards(process("--elb", moto.classic(), "--", "sleep", "1000")
+                    .env("NOTIFY_SOCKET", systemd.path().toString())
+                    .start());
+            run.says("server error");
+            int before = systemd.said().size();
+
+            await().until(() -> systemd.said().size() > before + 2);
+            assertThat(systemd.said()).containsOnly("EXTEND_TIMEOUT_USEC=30000000");
+        }
     }
 }

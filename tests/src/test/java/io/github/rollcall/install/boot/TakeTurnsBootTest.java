@@ -99,6 +99,25 @@ class TakeTurnsBootTest extends TurnScene {
         assertThat(host.show(host.unit(), "ActiveState")).isEqualTo("activating");
     }
 
+    @Test
+    @Tag(Tier.LONG)
+    void aServerOutlivesItsStartTimeoutOnlyWhileAwsFails() throws IOException {
+        Host host = boot("192.0.2.10", SERVER_UNIT, SERVER_UNIT);
+        host.define(SERVER_UNIT + ".service.d/own.conf", "[Service]\nTimeoutStartSec=30s\nRestart=no");
+        host.stopBy("systemctl stop " + SERVER_UNIT);
+        aws.unavailable("DescribeTargetHealth", AwsProxy.ALWAYS);
+
+        host.guest().sh("systemctl --no-block start " + SERVER_UNIT + "; sleep 45");
+        host.guest().sh("touch /run/slow; systemctl daemon-reload; rm /run/slow; sleep 3");
+        assertThat(host.show(SERVER_UNIT, "ActiveState")).as(host.guest()::logs).isEqualTo("activating");
+        assertThat(status()).isEqualTo(200);
+
+        aws.heal();
+        aws.refuse("DescribeTargetHealth", AwsProxy.ALWAYS);
+        host.guest().eventually("the start has timed out", () -> host.show(SERVER_UNIT, "Result")
+                .equals("timeout"));
+    }
+
     private void restartTogether(Host... hosts) {
         Client client = new Client();
         List<String> before = List.of(hosts).stream()

@@ -21,7 +21,7 @@ public final class SystemdStop {
     private static final String RESTART_MARK = "/run/rollcall-restart-";
 
     /** This is shorter than a reload of systemd. */
-    private static final Duration REPEAT = Duration.ofMillis(50);
+    static final Duration REPEAT = Duration.ofMillis(50);
 
     private final SystemdNotifier notifier;
     private final Optional<String> invocation;

@@ -15,6 +15,7 @@ import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.Threads;
 import io.github.rollcall.tool.Tool;
 import io.github.rollcall.tool.internal.SpareThreads;
+import io.github.rollcall.tool.internal.SystemdStart;
 import io.github.rollcall.tool.internal.SystemdStop;
 import io.github.rollcall.tool.internal.Timeline;
 import io.github.rollcall.tool.internal.Wakeup;
@@ -130,6 +131,11 @@ final class PresenceDaemon implements Participant {
         List<TargetRegistration> registrations = registrations(period);
         activities = registrations;
         Readiness readiness = new Readiness(registrations, monitoring, log);
+        if (command.isPresent() && latestReadiness.isEmpty() && !hasStartedEarly) {
+            // At the timeout, systemd would also stop the command.
+            new SystemdStart(monitoring, timing.variables(), wakeup.timeline())
+                    .extendTimeout(readiness::isWaitingForAws, () -> period.isOver() || readiness.isAnnounced());
+        }
         latestReadiness = Optional.of(readiness);
         Duration idle = monitoring.isServed() ? STATUS_REFRESH : TimingOptions.NEVER;
         Runnable afterRound = () -> afterRound(period, readiness, isInService);

@@ -27,7 +27,7 @@ final class Readiness {
 
     /** Announces readiness if at least one target works and every other target has settled or refuses. */
     void announceIfReady() {
-        if (isAnnounced || !registrations.stream().allMatch(each -> each.isSettled() || each.isRefused())) {
+        if (isAnnounced || !pending().isEmpty()) {
             return;
         }
         String present = labels(each -> !each.isRefused() && each.isSettled());
@@ -41,6 +41,18 @@ final class Readiness {
 
     boolean isAnnounced() {
         return isAnnounced;
+    }
+
+    /** Returns true if some targets delay readiness, and all of these only wait for AWS. Any thread may call this. */
+    boolean isWaitingForAws() {
+        List<TargetRegistration> pending = pending();
+        return !pending.isEmpty() && pending.stream().allMatch(TargetRegistration::isWaitingForAws);
+    }
+
+    private List<TargetRegistration> pending() {
+        return registrations.stream()
+                .filter(each -> !each.isSettled() && !each.isRefused())
+                .toList();
     }
 
     /** Returns the error with the highest exit code if no target can be used until an operator changes something. */

@@ -65,6 +65,9 @@ final class TargetRegistration implements Activity {
     private volatile Stage stage;
     private volatile @Nullable Failure failure;
 
+    /** This is true while the reads fail, so that the last known health may be out of date. */
+    private volatile boolean isHealthOutdated;
+
     TargetRegistration(Target target, TimingOptions timing, Period period) {
         this.target = target;
         this.timing = timing;
@@ -149,6 +152,7 @@ final class TargetRegistration implements Activity {
         try {
             health = refreshHealth();
         } catch (RollcallException e) {
+            isHealthOutdated = true;
             // The original tool's IAM policy allows registering but not reading the health.
             boolean needsNoRead = AwsErrors.isDenied(e) || (target.mayHaveLeft() && !AwsErrors.isThrottling(e));
             if (target.exists() && needsNoRead && !isAccepted()) {
@@ -168,6 +172,7 @@ final class TargetRegistration implements Activity {
 
     private MemberHealth refreshHealth() {
         MemberHealth health = target.refreshHealth();
+        isHealthOutdated = false;
         // After a soft drain, a new process can start before every read shows the deregistration.
         followsDeparture |= timing.drainsSoftly() && !isAccepted() && health.state() == State.DRAINING;
         if (health.isRegistered()) {
@@ -260,6 +265,19 @@ final class TargetRegistration implements Activity {
         return hasFailedPermanently()
                 || isConfirmedInService()
                 || (isConfirmed() && target.health().state() == State.UNUSED);
+    }
+
+    /** Returns true if only AWS delays readiness. That excludes a failed health check, a refusal and a removal by another client. */
+    boolean isWaitingForAws() {
+        Failure current = failure;
+        if (current != null && !current.why().isTransient()) {
+            return false;
+        }
+        return switch (target.health().state()) {
+            case INITIAL, IN_SERVICE, UNUSED, UNKNOWN -> !isSettled();
+            case ABSENT, DRAINING -> stage != Stage.SEEN;
+            case OUT_OF_SERVICE -> isHealthOutdated;
+        };
     }
 
     /** Returns true if the target is missing or refuses the calls, and the instance was never registered with it. */
