@@ -9,6 +9,7 @@ import io.github.rollcall.harness.NotifySocket;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -240,5 +241,16 @@ class ElbPresenceProcessTest extends ElbPresenceScene {
             await().until(() -> systemd.said().size() > before + 2);
             assertThat(systemd.said()).containsOnly("EXTEND_TIMEOUT_USEC=30000000");
         }
+    }
+
+    @Test
+    void aDaemonUnderSystemdHasTheNameOfItsTool() throws Exception {
+        Run run = closedAfterwards(process("--elb", moto.classic())
+                .under("sh", "-c", "SYSTEMD_EXEC_PID=$$ exec \"$@\"", "sh")
+                .start());
+
+        Path name = Path.of("/proc/" + run.says("ready").handle().pid() + "/comm");
+
+        assertThat(Files.readString(name)).isEqualTo("elb-presence\n");
     }
 }

@@ -39,6 +39,7 @@ public final class Monitoring extends SystemdNotifier implements AutoCloseable {
 
     /** Starts what options and systemd ask for. @throws RollcallException configuration when the address cannot be listened on */
     public synchronized void start(Monitored daemon) {
+        ProcessName.takeFrom(tool);
         String self = String.valueOf(ProcessHandle.current().pid());
         String micros = environment.getOrDefault("WATCHDOG_USEC", "");
         if (environment.getOrDefault("WATCHDOG_PID", self).equals(self) && micros.matches("\\d{4,15}")) {

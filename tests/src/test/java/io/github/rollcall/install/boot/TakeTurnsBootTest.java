@@ -140,7 +140,10 @@ class TakeTurnsBootTest extends TurnScene {
             assertThat(host.journal())
                     .containsSubsequence(WAITING, "deregistered", "ready")
                     .doesNotContain("timed out", "Failed with result", "left-over")
-                    .doesNotContainPattern("Killing process \\d+ \\((java|python)");
+                    .doesNotContainPattern("Killing process \\d+ \\((java|elb-presence|python)");
+            assertThat(host.guest().sh("cat /proc/" + host.show(host.unit(), "MainPID") + "/comm"))
+                    .isEqualTo("elb-presence\n");
+            assertThat(host.guest().sh("journalctl -o cat -t elb-presence")).contains("ready");
         }
     }
 
