@@ -170,6 +170,35 @@ class UnitMistakesTest implements Systemd {
         assertThat(report.exit()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-- puma, ExecStop=pumactl stop, '', stop command",
+        "-- puma, TURNS|ExecStop=pumactl stop, '', stop command",
+        "-- puma, '', puma.socket, server socket",
+        "-- puma, StandardInput=socket, puma.socket, ''",
+        "-- puma, ExecStop=/bin/kill $MAINPID|ExecStop=/bin/kill ${MAINPID}, '', ''",
+        "-- puma, ExecStop=pumactl stop|ExecStop=, puma.path, ''",
+        "-- puma, TURNS, '', ''",
+        "--soft-drain, ExecStop=pumactl stop, puma.socket, ''"
+    })
+    void aServerThatNeedsItsOwnUnitIsAWarning(String options, String settings, String trigger, String check)
+            throws IOException {
+        String unit = "server-with-presence.service";
+        String turns = Files.readString(ToolRunner.root().resolve("examples/drop-ins/server-take-turns.conf"));
+        installedDropIn = "[Service]|EnvironmentFile=|" + settings.replace("TURNS", turns);
+        shown.put(unit, Map.of("LoadState", "loaded", "TriggeredBy", trigger));
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("elb-presence")).getCommandSpec());
+
+        Report report =
+                UnitCheck.of(unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, options)));
+
+        assertThat(report.rows())
+                .filteredOn(row -> row.finding().remedy().contains("elb-presence@"))
+                .extracting(Report.Row::check)
+                .isEqualTo(check.isEmpty() ? List.of() : List.of(check));
+        assertThat(report.exit()).isZero();
+    }
+
     /** Returns what a command prints for {@code elb-presence@} with these options. */
     private static String output(List<String> command, String options) {
         if (command.contains("timespan")) {

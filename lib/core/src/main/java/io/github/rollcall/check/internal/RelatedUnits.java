@@ -34,6 +34,18 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
         return rows;
     }
 
+    /** Returns a warning if systemd passes a socket to the service, whose tool runs a server. */
+    List<Row> serverSocket() {
+        List<Row> rows = new ArrayList<>();
+        add(rows, "server socket", () -> socket(systemd.show(service.name(), "TriggeredBy"))
+                // The command does inherit the standard streams.
+                .filter(socket -> !service.last("StandardInput").matches("socket|fd(:.*)?"))
+                .map(socket -> Finding.warning(
+                        "systemd passes " + socket + " to elb-presence, so the server does not get it",
+                        StopSignalCheck.FOLLOW_THE_SERVER)));
+        return rows;
+    }
+
     /** Returns a warning for each service whose wait for a turn would keep other services down. */
     List<Row> heldServices() {
         List<Row> rows = new ArrayList<>();

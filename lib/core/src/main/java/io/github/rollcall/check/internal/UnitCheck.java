@@ -40,6 +40,8 @@ import org.jspecify.annotations.NullMarked;
  *       has no effect. Warning.
  *   <li>{@code stop timeout}: {@code TimeoutStopSec} does not exceed the time that the tool may need to stop. Warning.
  *   <li>{@code stop signal}: The tool runs a server, and {@code KillMode} or the stop signal defeats the drain. Warning.
+ *   <li>{@code stop command}: The tool runs a server, and an {@code ExecStop=} does not use {@code $MAINPID}. Warning.
+ *   <li>{@code server socket}: The tool runs a server, which cannot get the unit's socket. Warning.
  *   <li>{@code taking turns}: The unit cannot tell a restart from a stop, or cannot extend its stop timeout. Warning.
  *   <li>{@code held services}: An active service is ordered after a service that waits for its turn. Warning.
  *   <li>{@code timer}: The timer is disabled, stopped or masked. Warning.
@@ -136,6 +138,8 @@ public final class UnitCheck {
                     .ifPresent(warning -> rows.add(new Row("stop timeout", warning)));
             if (daemons.stream().anyMatch(StopTimeCheck::runsServer)) {
                 StopSignalCheck.of(unit).ifPresent(warning -> rows.add(new Row("stop signal", warning)));
+                StopSignalCheck.ofStopCommands(unit).ifPresent(warning -> rows.add(new Row("stop command", warning)));
+                rows.addAll(related.serverSocket());
             }
             if (daemons.stream().anyMatch(StopTimeCheck::takesTurns)) {
                 rows.add(new Row("taking turns", TurnUnitCheck.of(unit)));
