@@ -96,8 +96,11 @@ class ElbPresence extends Tool {
             description = "Print what would be done, check the hooks, and exit. Use --check to test all permissions.")
     private boolean dryRun;
 
+    @Option(names = "--json", description = "With --status or --check, print JSON.")
+    private boolean json;
+
     @Mixin
-    private CheckOptions.WithJson checking;
+    private CheckOptions checking;
 
     @Mixin
     private TimingOptions timing;
@@ -157,7 +160,7 @@ class ElbPresence extends Tool {
             service.addEverywhere(identity);
         }
         if (mode.status) {
-            return service.printStatus();
+            return json ? service.printStatusAsJson() : service.printStatus();
         } else if (dryRun && mode.deregisterOnly) {
             return service.dryRunDeregistration();
         } else if (dryRun) {
@@ -181,6 +184,7 @@ class ElbPresence extends Tool {
     }
 
     private void checkOptions() {
+        check(!json || mode.status || checking.isRequested(), "--json requires --check or --status");
         boolean exits = mode.registerOnly || mode.deregisterOnly || mode.status;
         List<String> all = spec.commandLine().getParseResult().originalArgs();
         int dashes = all.size() - command.size() - 1;

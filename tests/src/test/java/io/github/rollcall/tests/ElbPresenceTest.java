@@ -6,6 +6,7 @@ import static io.github.rollcall.harness.AwsProxy.targetHealth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.harness.AwsProxy;
@@ -372,6 +373,23 @@ class ElbPresenceTest extends ElbPresenceScene {
         assertThat(run.err())
                 .contains("tg/" + api + ": warning: registered but will not receive traffic")
                 .contains(why);
+    }
+
+    @Test
+    void statusPrintsJson() {
+        String web = moto.classic();
+        elbPresence("--register-only", "--elb", web).run();
+
+        Run run = elbPresence("--status", "--json", "--elb", web, "--target-group", "missing")
+                .run();
+
+        assertThat(run.exit()).isEqualTo(78);
+        JsonArray rows = JsonParser.parseString(run.out()).getAsJsonArray();
+        String healthy = "{loadBalancer: 'elb/%s', member: '%s', health: 'in service', description: InService}";
+        assertThat(rows.get(0)).isEqualTo(JsonParser.parseString(healthy.formatted(web, id)));
+        assertThat(rows.get(1).getAsJsonObject().keySet()).containsExactly("loadBalancer", "problem");
+        assertThat(elbPresence("--dry-run", "--json", "--elb", web).run().exit())
+                .isEqualTo(64);
     }
 
     // --- what a daemon shows

@@ -146,7 +146,7 @@ public final class ElbPresenceService {
      */
     public int dryRunDeregistration() {
         System.out.println("would deregister from all of these:");
-        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.LOOK_UP);
+        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.LOOK_UP, StatusFormat.TABLE);
     }
 
     /**
@@ -175,6 +175,15 @@ public final class ElbPresenceService {
      * @return the highest exit code of all targets
      */
     public int printStatus() {
-        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.WARN);
+        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.WARN, StatusFormat.TABLE);
+    }
+
+    /**
+     * Prints the result of {@link #printStatus} as JSON.
+     *
+     * @return the highest exit code of all targets
+     */
+    public int printStatusAsJson() {
+        return new StatusCommand(targets, timing).run(TargetSet.WithoutAddress.WARN, StatusFormat.JSON);
     }
 }

@@ -3,7 +3,6 @@ package io.github.rollcall.elbpresence;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
-import io.github.rollcall.tool.TextTable;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record StatusCommand(TargetSet targets, TimingOptions timing) {
     /** Returns the highest exit code of all targets. */
-    int run(TargetSet.WithoutAddress withoutAddress) {
+    int run(TargetSet.WithoutAddress withoutAddress, StatusFormat format) {
         Map<Target, String> errors = new ConcurrentHashMap<>();
         int searchCode = targets.search(withoutAddress, timing.stopTimeout);
         int code = targets.forEach(target -> {
@@ -26,17 +25,7 @@ record StatusCommand(TargetSet targets, TimingOptions timing) {
                 throw e;
             }
         });
-        TextTable table = new TextTable("TARGET", "MEMBER", "STATE", "AWS SAYS");
-        for (Target target : targets.all()) {
-            String error = errors.get(target);
-            String state = error == null ? target.health().state().words() : "";
-            table.row(
-                    target.label(),
-                    target.member(),
-                    state,
-                    error == null ? target.health().words() : error);
-        }
-        System.out.print(table);
+        System.out.print(format.format(targets.all(), errors));
         return Math.max(code, searchCode);
     }
 }
