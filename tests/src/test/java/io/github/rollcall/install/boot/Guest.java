@@ -68,6 +68,8 @@ final class Guest implements Guide.Machine, AutoCloseable {
             mkdir -p mnt/old
             pivot_root . mnt/old
             umount -l /mnt/old
+            # systemd does this only outside a container. LoadCredential= needs it, because it mounts from another namespace.
+            mount --make-rshared /
             exec setpriv --bounding-set -sys_module,-sys_time,-sys_rawio,-sys_boot,-mac_admin,-syslog env -i \\
               container=other /lib/systemd/systemd --unit=multi-user.target
             """;
