@@ -15,6 +15,8 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -330,5 +332,39 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
         assertThat(etcd().all(root + "/")).isEmpty();
         assertThat(http(run, "/status.json").body()).contains("not published: Spot interruption");
         assertThat(run.isAlive()).isTrue();
+    }
+
+    private InProcess afterAHandover(String... more) throws IOException {
+        return tool(more)
+                .env(
+                        "ROLLCALL_HANDOVER_FILE",
+                        Files.createFile(folder.resolve("handover")).toString());
+    }
+
+    @Test
+    void aPlannedRestartAnnouncesASupersededContainerAgain() throws IOException {
+        labelled(web, SINGLE);
+        crashAfterAnnouncing();
+        delete(key(SINGLE, web));
+
+        closed(afterAHandover("--instance-id", "i-1").start()).says("ready");
+
+        assertThat(etcd().all(path + "/")).containsOnlyKeys(key(SINGLE, web));
+    }
+
+    @Test
+    void aNoticeDuringAHandoverWithdrawsTheKeysOfThePreviousProcess() throws IOException {
+        labelled(web, "elb/us-east-1/web/multiple," + API);
+        crashAfterAnnouncing();
+        MetadataServer metadata = closed(MetadataServer.of("i-1", "10.0.1.7"));
+        metadata.spotNotice("terminate", Instant.now().plus(Duration.ofMinutes(2)));
+
+        Run run = closed(afterAHandover("--leave-on", "spot", "--linger", "1s")
+                        .on(metadata)
+                        .start())
+                .says("out of service");
+
+        assertThat(etcd().all(path + "/")).isEmpty();
+        assertThat(run.err()).contains("lingering");
     }
 }

@@ -101,11 +101,26 @@ class SystemdUnitsTest {
 
     @Test
     void bothUnitsThatFollowAServiceHaveTheSameStopProgram() throws IOException {
-        List<String> program = UnitFile.shipped("lbmanager-announce@.service").words("ExecStop");
+        List<String> program = UnitFile.shipped("lbmanager-announce@.service")
+                .words("ExecStop")
+                .subList(0, 3);
 
         assertThat(program).anyMatch(word -> word.contains("kill -KILL $MAINPID"));
         assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop"))
                 .startsWith(program.toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ExecStop", "ExecStartPost", "ExecStopPost", "SuccessExitStatus", "RestartForceExitStatus"})
+    void bothUnitsThatWriteKeysHandThemOverAlike(String setting) throws IOException {
+        assertThat(UnitFile.shipped("lbmanager-announce@.service").words(setting).stream()
+                        .map(word -> word.replaceFirst(
+                                        "systemctl is-active --quiet \"%i.service\" \\|\\| return; +", "")
+                                .replace("%i.service", "docker.service")
+                                .replace("45", "90")))
+                .endsWith(
+                        UnitFile.shipped("etcd-presence.service").words(setting).toArray(String[]::new));
+        assertThat(UnitFile.shipped("etcd-presence.service").words(setting)).isNotEmpty();
     }
 
     @Test

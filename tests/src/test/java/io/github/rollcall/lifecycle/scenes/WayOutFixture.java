@@ -236,7 +236,14 @@ final class WayOutFixture implements AutoCloseable {
         AnnounceWaits waits = new AnnounceWaits(
                 AnnounceWaits.ReadyWhen.KEY_WRITTEN, AnnounceWaits.LaunchHook.NONE, TTL, TIMEOUT, LINGER);
         return new AnnounceDaemon(
-                        key, observer(), waits, lifecycle, process.shutdown(), Monitoring.none(), process.host())
+                        key,
+                        Optional.empty(),
+                        observer(),
+                        waits,
+                        lifecycle,
+                        process.shutdown(),
+                        Monitoring.none(),
+                        process.host())
                 .run();
     }
 

@@ -28,6 +28,7 @@ final class SettingsFile {
             "ETCDCTL_PASSWORD",
             "ETCDCTL_USER",
             "ROLLCALL_BACKUP_URL",
+            "ROLLCALL_HANDOVER_FILE",
             "ROLLCALL_HOME",
             "ROLLCALL_JAVA_OPTIONS",
             "ROLLCALL_START_OPTIONS",

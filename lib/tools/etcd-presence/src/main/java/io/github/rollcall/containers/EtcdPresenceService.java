@@ -22,6 +22,7 @@ import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.lifecycle.Presence;
 import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.membership.internal.DnsChangeLog;
+import io.github.rollcall.membership.internal.KeyHandover;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.process.Metrics;
 import io.github.rollcall.process.Monitored;
@@ -286,12 +287,11 @@ public final class EtcdPresenceService implements Monitored {
             List<Publication> publications = containers.stream()
                     .map(container -> rules.of(container, networks.networks()))
                     .toList();
-            boolean isFirst;
+            boolean isFirst = !hasListed();
+            if (isFirst) {
+                takeOver(publications, journal);
+            }
             synchronized (this) {
-                isFirst = listed == null;
-                if (isFirst) {
-                    journal.ifPresent(earlier -> publisher.resume(earlier, publications));
-                }
                 listed = publications;
                 publishListed();
             }
@@ -299,6 +299,26 @@ public final class EtcdPresenceService implements Monitored {
                 journal.ifPresent(earlier -> earlier.revokeOutdated(underNotice(publications)));
             }
         };
+    }
+
+    private synchronized boolean hasListed() {
+        return listed != null;
+    }
+
+    /** After a crash, a superseded container stays superseded. A planned restart announces it again, like a stop and a start. */
+    private void takeOver(List<Publication> publications, Optional<AnnouncementJournal> journal) {
+        journal.ifPresent(publisher::recordIn);
+        Optional<KeyHandover> handover = KeyHandover.find(options.variables(), etcd);
+        if (handover.isEmpty()) {
+            journal.ifPresent(earlier -> publisher.restoreSwitches(earlier, publications));
+        } else if (lifecycle.presence() instanceof Presence.Absent
+                && publications.stream().anyMatch(Publication::isActive)) {
+            traffic.inherited();
+            handover.get()
+                    .withdraw(publications.stream()
+                            .flatMap(Publication::trafficKeys)
+                            .toList());
+        }
     }
 
     /** Before the first listing there is nothing to publish, and that listing reads the notice itself. */

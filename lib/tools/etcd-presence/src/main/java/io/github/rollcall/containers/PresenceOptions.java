@@ -4,6 +4,7 @@ import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.OptionGroup;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** Which containers are published, under which keys, and how. Part of a command by {@code @Mixin}; not changed once parsed. */
@@ -118,5 +119,9 @@ public final class PresenceOptions extends OptionGroup {
     /** Whether one that Docker has found is meant: a name filter of Docker's is no exact match. */
     boolean includes(PublishedPorts container) {
         return !container.name().isEmpty() && (names.isEmpty() || names.contains(container.name()));
+    }
+
+    Map<String, String> variables() {
+        return environment();
     }
 }

@@ -14,6 +14,7 @@ import io.github.rollcall.lifecycle.Lifecycle;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.MemberKey;
 import io.github.rollcall.membership.internal.DnsChangeLog;
+import io.github.rollcall.membership.internal.KeyHandover;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.process.Metrics;
@@ -151,6 +152,7 @@ public final class Announcer implements Monitored {
         }
         AnnounceDaemon running = new AnnounceDaemon(
                 new AnnouncedKey(etcd, configPath, text, waits.timing.ttl, waits.timing.resync),
+                KeyHandover.find(waits.variables(), etcd),
                 new KeyObserver(new ApiMemberSource(apis), DnsChangeLog.in(etcd, configPath)),
                 waits(waits, launchHook),
                 lifecycle,

@@ -16,6 +16,7 @@ import io.github.rollcall.tool.internal.StateFolders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -237,6 +238,10 @@ public final class ManagerOptions {
                 description =
                         "With --termination-hook, wait at most this long for the drain (default: ${DEFAULT-VALUE}).")
         Duration drainTimeout;
+
+        Map<String, String> variables() {
+            return environment();
+        }
     }
 
     /** How the daemon works. */

@@ -93,6 +93,11 @@ public final class HostTraffic implements Participant, KeyRoute.Keys {
         wake();
     }
 
+    /** Records that the previous process has published containers, which may still get requests. */
+    public void inherited() {
+        wasPublished = true;
+    }
+
     /** Reports that etcd has confirmed a change. */
     public void wake() {
         wakeup.wake();

@@ -64,9 +64,13 @@ public final class KeyWriter {
         this.changed = changed;
     }
 
-    /** Takes over what an earlier process knew about these containers, and writes to the journal from now on. */
-    public synchronized void resume(AnnouncementJournal journal, List<Publication> current) {
+    /** Writes to the journal from now on. */
+    public synchronized void recordIn(AnnouncementJournal journal) {
         journalRecord = journal::recordOf;
+    }
+
+    /** Takes over which keys of these containers were superseded before a crash. */
+    public synchronized void restoreSwitches(AnnouncementJournal journal, List<Publication> current) {
         journal.restoreSwitches(current, claims);
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -52,6 +53,11 @@ public record Publication(
     /** Returns the keys and values below {@code --root}. */
     public Map<String, String> portKeys(String root) {
         return new PublishedPorts(id(), container.name(), container.state(), container.health(), ports).keys(root);
+    }
+
+    /** Returns the keys for load balancers and DNS. */
+    public Stream<String> trafficKeys() {
+        return Stream.concat(announcements.stream().map(Announcement::key), dns.keys().keySet().stream());
     }
 
     /** Returns the same publication, withheld for this reason. */

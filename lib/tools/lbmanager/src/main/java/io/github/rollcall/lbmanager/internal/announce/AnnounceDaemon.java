@@ -8,6 +8,7 @@ import io.github.rollcall.lifecycle.internal.Period;
 import io.github.rollcall.lifecycle.internal.Route;
 import io.github.rollcall.lifecycle.internal.ServiceSequence;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.KeyHandover;
 import io.github.rollcall.membership.internal.KeyObserver;
 import io.github.rollcall.membership.internal.KeyRoute;
 import io.github.rollcall.process.Monitoring;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
     private final AnnouncedKey key;
+    private final Optional<KeyHandover> handover;
     private final Set<MemberKey> member;
     private final KeyObserver observer;
     private final AnnounceWaits waits;
@@ -53,6 +55,7 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
     /** Creates the daemon without making a request. */
     public AnnounceDaemon(
             AnnouncedKey key,
+            Optional<KeyHandover> handover,
             KeyObserver observer,
             AnnounceWaits waits,
             Lifecycle lifecycle,
@@ -60,6 +63,7 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
             Monitoring monitoring,
             Timeline timeline) {
         this.key = key;
+        this.handover = handover;
         this.member = Set.of(MemberKey.parse(key.text()));
         this.observer = observer;
         this.waits = waits;
@@ -113,6 +117,10 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
 
     @Override
     public void noticed(Presence.Absent notice) {
+        if (!wasPublished && handover.isPresent()) {
+            wasPublished = true;
+            handover.get().withdraw(Set.of(key.etcdKey()));
+        }
         // A unit of Type=notify must finish starting, for example in a warm pool.
         monitoring.ready(notice.describe());
         if (wasPublished) {

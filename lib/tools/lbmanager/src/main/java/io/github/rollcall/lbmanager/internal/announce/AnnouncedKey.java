@@ -90,6 +90,10 @@ public final class AnnouncedKey {
         return text;
     }
 
+    String etcdKey() {
+        return etcdKey;
+    }
+
     /** Sets the listener that runs when etcd has confirmed a change. */
     void onConfirmed(Runnable listener) {
         this.listener = listener;

@@ -1,0 +1,106 @@
+package io.github.rollcall.install.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.EtcdWatcher;
+import io.github.rollcall.harness.MetadataServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests the handover of keys with the announcer's unit. {@code ContainerEventsBootTest} has etcd-presence and traffic. */
+class HandoverBootTest extends BootScene {
+    private static final String UNIT = "lbmanager-announce@app";
+    private static final String KEYS = "/lbManager/elb/";
+    private static final String MARK = "/run/rollcall-handover-" + UNIT + ".service";
+
+    /** The file /run/hold delays the start. A failure of the unit creates /run/failed. */
+    private static final String DROP_IN =
+            """
+            [Unit]
+            StartLimitIntervalSec=0
+            OnFailure=alert.service
+            [Service]
+            ExecStartPre=/bin/sh -c 'while [ -e /run/hold ]; do sleep 0.1; done'
+            """;
+
+    private EtcdServer etcd;
+    private EtcdWatcher watcher;
+    private MetadataServer metadata;
+    private Guest guest;
+
+    @Test
+    void onlyARestartOfTheUnitAloneKeepsTheKey() throws IOException {
+        boot();
+
+        guest.sh("systemctl restart " + UNIT);
+        guest.eventually("the key is written again", () -> watcher.events().size() >= 2);
+        assertThat(watcher.deleted()).as(guest::logs).isEmpty();
+        assertThat(guest.sh("ls /run")).doesNotContain("failed", "rollcall-handover");
+
+        guest.sh("systemctl restart app");
+        guest.awaitActive(UNIT);
+        guest.eventually("the deletion is reported", () -> watcher.deleted().size() == 1);
+        assertThat(journal()).containsOnlyOnce("lingering");
+
+        aNoticeDuringTheHandoverWithdrawsTheKey();
+        aStopDuringTheHandoverWaitsForTheLease();
+    }
+
+    private void aNoticeDuringTheHandoverWithdrawsTheKey() {
+        beginHandover();
+        assertThat(etcd.all(KEYS)).hasSize(1);
+        metadata.spotNotice("terminate", Instant.now().plus(Duration.ofMinutes(2)));
+
+        guest.sh("rm /run/hold");
+
+        guest.eventually("the member has left", () -> journal().contains("out of service"));
+        assertThat(etcd.all(KEYS)).isEmpty();
+        assertThat(journal()).containsSubsequence("lingering", "lingering");
+    }
+
+    private void aStopDuringTheHandoverWaitsForTheLease() {
+        guest.awaitActive(UNIT);
+        beginHandover();
+
+        guest.sh("touch " + MARK + "; systemctl --no-block stop app");
+
+        guest.eventually("the unit waits", () -> journal().contains("the restart was interrupted"));
+        assertThat(guest.sh("systemctl is-active app")).isEqualTo("active\n");
+        // The wait counts from the time of the file.
+        guest.sh("touch -d -1hour " + MARK + "; systemctl stop app");
+        assertThat(guest.sh("ls /run")).doesNotContain("rollcall-handover");
+    }
+
+    private void beginHandover() {
+        guest.sh("touch /run/hold; systemctl --no-block restart " + UNIT);
+        guest.eventually("the old process has exited", () -> guest.sh("systemctl show --value -p SubState " + UNIT)
+                .equals("start-pre\n"));
+    }
+
+    private String journal() {
+        return guest.sh("journalctl --sync; journalctl -o cat -u " + UNIT);
+    }
+
+    private void boot() throws IOException {
+        etcd = closedAfterwards(EtcdServer.start());
+        watcher = closedAfterwards(EtcdWatcher.of(etcd, KEYS));
+        vpc.expose(etcd.url(), 2379);
+        metadata = metadata("i-0123456789abcdef0", "192.0.2.10");
+        guest = guest(metadata, "192.0.2.10");
+        provideCommands(guest, Map.of("lbmanager", "LbManager"));
+        provideUnits(guest);
+        guest.env("AWS_METADATA_SERVICE_TIMEOUT", "20")
+                .write("/etc/systemd/system/app.service", "[Service]\nExecStart=sleep infinity\nRestart=always\n")
+                .write("/etc/systemd/system/alert.service", "[Service]\nExecStart=touch /run/failed\n")
+                .write("/etc/systemd/system/" + UNIT + ".service.d/test.conf", DROP_IN)
+                .write(
+                        "/etc/default/lbmanager-announce-app",
+                        "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379\nLINGER=1s\nOPTIONS=--ttl 30m\nKEY=elb/us-east-1/web/multiple\n")
+                .boot()
+                .sh("chmod 755 /usr/local/bin/*; systemctl enable --now " + UNIT);
+    }
+}
