@@ -341,6 +341,12 @@ public final class DockerServer implements AutoCloseable {
         process.children().forEach(daemon -> Servers.signal(daemon, "TERM"));
     }
 
+    /** Waits until the daemon has exited, and returns its log. */
+    public synchronized String logAfterExit() throws IOException {
+        Awaitility.await("the exit of dockerd").until(() -> !process.isAlive());
+        return Files.readString(folder.resolve("log"));
+    }
+
     /** Stops it in its tracks: it takes connections and does not answer. */
     public synchronized void freeze() {
         process.children().forEach(daemon -> Servers.signal(daemon, "STOP"));

@@ -174,7 +174,9 @@ class ContainerWatcherTest extends EtcdPresenceScene {
 
     @Test
     void aDeathIsForgottenWhereAStartMayHaveBeenMissed() {
-        afterADeathThatIsNotListed().cut();
+        DockerProxy proxy = afterADeathThatIsNotListed();
+        await("the stream that follows the last death").until(() -> proxy.eventStreams() > 1);
+        proxy.cut();
 
         await().until(() -> last().equals(Map.of(web, "running")));
     }

@@ -42,6 +42,10 @@ final class ContainerWatcher {
     /** How long Docker may list a container that has died. If it still does so then, its start was missed. */
     private static final Duration LISTED_DEAD = Duration.ofSeconds(10);
 
+    /** Containers run again as soon as Docker has restarted, and Docker has only this host's clients. */
+    private static final RetryPolicies AFTER_DISCONNECT =
+            new RetryPolicies(Duration.ofSeconds(1), Duration.ofSeconds(2));
+
     private final DockerContainers docker;
     private final PresenceOptions options;
     private final Predicate<ListedContainer> needsDetails;
@@ -52,8 +56,6 @@ final class ContainerWatcher {
 
     // Of the watcher's thread only.
 
-    private Consumer<Collection<RunningContainer>> listener = containers -> {};
-
     /** What Docker has listed last, by the containers' ids, without those that have ended or were started since. */
     private Map<String, RunningContainer> seen = new HashMap<>();
 
@@ -62,12 +64,6 @@ final class ContainerWatcher {
 
     /** Containers that have died and were not started since, and when. */
     private final Map<String, Long> died = new HashMap<>();
-
-    /** Containers that have died since the listener was last called, even if they were started again. */
-    private final Set<String> justDied = new HashSet<>();
-
-    /** The containers that the listener was last given. */
-    private List<RunningContainer> reported = List.of();
 
     /** Containers that were healthy and are listed as unhealthy, which Docker could not be asked to confirm yet. */
     private final Set<String> unconfirmed = new HashSet<>();
@@ -100,21 +96,23 @@ final class ContainerWatcher {
     /**
      * Watches until a stop is requested.
      *
-     * @param listener receives the selected containers that are running, on this thread
+     * @param listener receives the selected containers that are running, on one thread at a time
      * @throws RollcallException if Docker refuses the first request, or is misconfigured
      */
     void run(Consumer<Collection<RunningContainer>> listener) {
-        this.listener = listener;
+        ReportedContainers reported = new ReportedContainers(options, listener);
         while (!shutdown.isRequested()) {
             try {
-                watch();
+                watch(reported);
             } catch (RollcallException f) {
                 if (lastSeen == null && !f.isTransient()) {
                     throw f;
                 }
                 if (!shutdown.isRequested()) {
                     outage.failed(f, "retrying");
-                    pause(RetryPolicies.SERVICE.delay(outage.failures()));
+                    RetryPolicies retries =
+                            stream != null && stream.hasEnded() ? AFTER_DISCONNECT : RetryPolicies.SERVICE;
+                    shutdown.sleepUnlessStopped(retries.delay(outage.failures()));
                 }
             }
         }
@@ -122,14 +120,15 @@ final class ContainerWatcher {
     }
 
     /** Returns when the events have ended. */
-    private void watch() {
+    private void watch(ReportedContainers reported) {
         long next = shutdown.nanoTime() + MOST_OFTEN.toNanos();
         // The events first: what happens while the list is read is not missed.
-        EventStream opened = docker.events(options.interval);
+        Optional<Instant> resumeAfter = stream == null ? Optional.empty() : stream.suspendedAt();
+        EventStream opened = docker.events(options.interval, resumeAfter, reported::arrived);
         if (stream != null) {
             // How containers have ended while Docker did not answer.
             hear(Duration.ZERO);
-            if (stream.hasEnded()) {
+            if (stream.hasEnded() && resumeAfter.isEmpty()) {
                 // A start may have been missed since.
                 stopping.clear();
                 died.clear();
@@ -138,14 +137,16 @@ final class ContainerWatcher {
         }
         stream = opened;
         String hostIp = options.hostIp() != null ? options.hostIp() : docker.bridgeAddress();
-        list(hostIp);
-        Duration wait = options.interval;
+        list(hostIp, reported);
+        Duration wait = died.isEmpty() ? options.interval : LISTED_AGAIN_AFTER;
         boolean isOpen = true;
         while (isOpen && !shutdown.isRequested()) {
             isOpen = !stream.hasEnded();
             wait = hear(wait) ? LISTED_AGAIN_AFTER : min(List.of(wait.multipliedBy(5), options.interval));
-            reportEnded();
-            list(hostIp);
+            if (stream.suspendedAt().isPresent()) {
+                return;
+            }
+            list(hostIp, reported);
         }
         shutdown.sleepUnlessStopped(Duration.ofNanos(next - shutdown.nanoTime()));
     }
@@ -155,18 +156,6 @@ final class ContainerWatcher {
         if (last != null) {
             last.close();
         }
-    }
-
-    /** A Docker that is being stopped answers nothing, but tells how containers end: they are withdrawn by that. */
-    private void pause(Duration delay) {
-        long end = shutdown.nanoTime() + delay.toNanos();
-        if (lastSeen != null) {
-            do {
-                hear(Duration.ofNanos(end - shutdown.nanoTime()));
-                report(seen.values());
-            } while (!stream.hasEnded() && end - shutdown.nanoTime() > 0);
-        }
-        shutdown.sleepUnlessStopped(Duration.ofNanos(end - shutdown.nanoTime()));
     }
 
     /** Waits for events. What has ended is not seen any more, in case Docker does not answer. @return whether there were any */
@@ -182,7 +171,6 @@ final class ContainerWatcher {
             } else if (event.action().equals("die")) {
                 seen.remove(event.id());
                 died.put(event.id(), shutdown.nanoTime());
-                justDied.add(event.id());
             } else if (options.withdrawOnStopSignal && event.isStopSignal()) {
                 stopping.put(event.id(), shutdown.nanoTime());
             }
@@ -190,7 +178,7 @@ final class ContainerWatcher {
         return !happened.isEmpty();
     }
 
-    private void list(String hostIp) {
+    private void list(String hostIp, ReportedContainers reported) {
         Instant asked = Instant.now();
         stopping.values().removeIf(at -> shutdown.nanoTime() - at > LONGEST_STOP.toNanos());
         died.values().removeIf(at -> shutdown.nanoTime() - at > LISTED_DEAD.toNanos());
@@ -210,23 +198,7 @@ final class ContainerWatcher {
         outage.recovered();
         lastSeen = asked;
         afterListing.accept(seen.values());
-        report(seen.values());
-    }
-
-    /** Withdraws containers that have died without waiting for Docker's list, because Docker may reuse their ports at once. */
-    private void reportEnded() {
-        List<RunningContainer> alive = reported.stream()
-                .filter(container -> !justDied.contains(container.id()))
-                .toList();
-        if (alive.size() < reported.size()) {
-            report(alive);
-        }
-    }
-
-    private void report(Collection<RunningContainer> containers) {
-        justDied.clear();
-        reported = List.copyOf(containers);
-        listener.accept(reported);
+        reported.listed(seen.values(), stream);
     }
 
     /**

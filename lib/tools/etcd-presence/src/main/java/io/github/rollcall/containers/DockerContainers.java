@@ -32,6 +32,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +44,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -151,11 +154,16 @@ public final class DockerContainers {
 
     /** Inspects a container. Returns nothing if the container no longer exists. */
     Optional<ContainerDetails> inspect(String id) {
+        return inspect(id, ContainerDetails::of);
+    }
+
+    /** Like {@link #inspect(String)}, for other parts of the response. */
+    <T> Optional<T> inspect(String id, Function<JsonNode, T> reader) {
         try {
             String path = "/containers/" + URLEncoder.encode(id, UTF_8) + "/json";
             Duration limit = Collections.min(List.of(timeout, INSPECT_TIMEOUT));
             return Optional.of(
-                    get("the container's details", path, limit, json -> ContainerDetails.of(json.readValueAsTree())));
+                    get("the container's details", path, limit, json -> reader.apply(json.readValueAsTree())));
         } catch (RollcallException e) {
             if (e.getCause() instanceof DockerException response && response.getHttpStatus() == 404) {
                 return Optional.empty();
@@ -175,7 +183,13 @@ public final class DockerContainers {
      * @param silence after which one that comes over the network ends: the other end may have vanished
      */
     EventStream events(Duration silence) {
-        EventStream stream = new EventStream(client(silence));
+        return events(silence, Optional.empty(), (stream, event) -> {});
+    }
+
+    /** Like {@link #events(Duration)}, with the further arguments of {@link EventStream}. */
+    EventStream events(
+            Duration silence, Optional<Instant> after, BiConsumer<EventStream, EventStream.ContainerEvent> arrived) {
+        EventStream stream = new EventStream(client(silence), after, arrived);
         try {
             await("its events", stream.start(), timeout);
             return stream;

@@ -2,19 +2,24 @@ package io.github.rollcall.containers;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.command.EventsCmd;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventType;
 import com.google.common.collect.Queues;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** One stream of what Docker tells of containers, on a connection of its own, as {@link DockerContainers#events} promises it. Thread-safe. */
 final class EventStream implements ResultCallback<Event> {
@@ -22,24 +27,36 @@ final class EventStream implements ResultCallback<Event> {
             "start kill restart die stop pause unpause rename destroy health_status connect disconnect".split(" ");
 
     /** @param action Docker's word @param signal the number of what {@code kill} sent, or null, as of Podman */
-    record ContainerEvent(String id, String action, String signal) {
+    record ContainerEvent(String id, String action, String signal, Optional<Instant> time) {
         /** INT, QUIT, TERM or RTMIN+3. By others, such as HUP and USR1, servers read their configuration or logs again. */
         boolean isStopSignal() {
             return action.equals("kill") && String.valueOf(signal).matches("2|3|15|37");
         }
     }
 
-    private static final ContainerEvent END = new ContainerEvent("", "", null);
+    private static final ContainerEvent END = new ContainerEvent("", "", null, Optional.empty());
 
     private final DockerClient docker;
     private final BlockingQueue<ContainerEvent> queue = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> start = new CompletableFuture<>();
+    private final BiConsumer<EventStream, ContainerEvent> arrived;
     private volatile boolean hasEnded;
+    private volatile Optional<Instant> suspendedAt = Optional.empty();
 
-    EventStream(DockerClient docker) {
+    /**
+     * Requests the stream.
+     *
+     * @param after the time after which Docker repeats its past events
+     * @param arrived is called on the stream's own thread, when an event has been queued
+     */
+    EventStream(DockerClient docker, Optional<Instant> after, BiConsumer<EventStream, ContainerEvent> arrived) {
         this.docker = docker;
-        docker.eventsCmd()
-                .withEventTypeFilter(EventType.CONTAINER, EventType.NETWORK)
+        this.arrived = arrived;
+        EventsCmd request = docker.eventsCmd();
+        after.map(time -> time.plusNanos(1))
+                .ifPresent(time -> request.withSince(
+                        String.format(Locale.ROOT, "%d.%09d", time.getEpochSecond(), time.getNano())));
+        request.withEventTypeFilter(EventType.CONTAINER, EventType.NETWORK)
                 .withEventFilter(EVENTS)
                 .exec(this);
     }
@@ -58,6 +75,24 @@ final class EventStream implements ResultCallback<Event> {
         return polled;
     }
 
+    /** Returns the events that have not been polled yet. */
+    List<ContainerEvent> queued() {
+        return List.copyOf(queue);
+    }
+
+    /** Closes the stream, if the event has a time from which the next stream can continue. */
+    void suspendAfter(ContainerEvent event) {
+        if (event.time().isPresent()) {
+            suspendedAt = event.time();
+            close();
+        }
+    }
+
+    /** Returns the time of the last event, if the stream was suspended. */
+    Optional<Instant> suspendedAt() {
+        return suspendedAt;
+    }
+
     boolean hasEnded() {
         return hasEnded;
     }
@@ -71,7 +106,13 @@ final class EventStream implements ResultCallback<Event> {
     public void onNext(Event event) {
         Map<String, String> attributes = event.getActor().getAttributes();
         String signal = attributes == null ? null : attributes.get("signal");
-        queue.add(new ContainerEvent(event.getActor().getId(), String.valueOf(event.getAction()), signal));
+        Optional<Instant> time = Optional.ofNullable(event.getTimeNano()).map(Instant.EPOCH::plusNanos);
+        ContainerEvent next =
+                new ContainerEvent(event.getActor().getId(), String.valueOf(event.getAction()), signal, time);
+        if (!hasEnded) {
+            queue.add(next);
+            arrived.accept(this, next);
+        }
     }
 
     @Override
