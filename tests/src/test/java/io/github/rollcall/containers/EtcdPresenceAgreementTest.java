@@ -25,7 +25,7 @@ class EtcdPresenceAgreementTest extends EtcdPresenceScene {
         container(
                 web,
                 "-p",
-                "80",
+                ownRange() + ":80",
                 "--label",
                 own,
                 "--label",

@@ -30,8 +30,9 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
                 .args(more);
     }
 
+    /** Each container has its own range, because other tests run containers in the same Docker. */
     private void labelled(String name, String label) {
-        container(name, "-p", "80", "--label", own, "--label", label);
+        container(name, "-p", ownRange() + ":80", "--label", own, "--label", label);
     }
 
     @Test
@@ -58,6 +59,19 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
         assertThat(report.row("container " + web).detail())
                 .contains(API + "/i-1:" + published(web, "80"), web + ".example.com");
         assertThat(server.revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aRangeThatAnUnselectedContainerSharesIsAWarning() {
+        String ports = ownRange() + ":80";
+        container(web, "-p", ports, "--label", own, "--label", "rollcall.announce=" + API);
+        container(db, "-p", ports);
+
+        CheckReport report = CheckReport.of(check("--announce").run());
+
+        assertThat(report.exit()).as("%s", report).isZero();
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("host ports");
+        assertThat(report.row("host ports").detail()).contains(web).endsWith(db);
     }
 
     @Test

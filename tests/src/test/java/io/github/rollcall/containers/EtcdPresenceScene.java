@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Docker and etcd, both real, and names that no other test has. */
 public abstract class EtcdPresenceScene {
     private static final AtomicInteger TESTS = new AtomicInteger();
+    private static final AtomicInteger NEXT_RANGE = new AtomicInteger(3_000);
     /** The address of the host on Docker's bridge, where nothing else was said. */
     protected static final String BRIDGE = "172.17.0.1";
 
@@ -125,6 +126,12 @@ public abstract class EtcdPresenceScene {
         String id = docker().runContainer(name, options);
         closed(() -> docker().docker("rm", "-f", id));
         return id;
+    }
+
+    /** Returns a range of four host ports that no other container uses. */
+    protected static String ownRange() {
+        int first = NEXT_RANGE.getAndAdd(4);
+        return first + "-" + (first + 3);
     }
 
     protected EtcdWatcher watcher() {

@@ -11,6 +11,7 @@ import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.containers.internal.check.ContainerChecks;
 import io.github.rollcall.containers.internal.check.HostAddressCheck;
 import io.github.rollcall.containers.internal.check.ObservedBalancerChecks;
+import io.github.rollcall.containers.internal.check.PortReuseCheck;
 import io.github.rollcall.containers.internal.check.PrefixChecks;
 import io.github.rollcall.containers.internal.docker.DockerNetwork;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
@@ -145,7 +146,27 @@ public final class EtcdPresenceCheck {
                             .toList();
                 });
         ContainerChecks.add(list, publications, options.names);
+        if (discovery.announcePath().isPresent()) {
+            record Announced(Listed listed, List<Publication> publications) {}
+            list.add(
+                    "host ports",
+                    listed.and(publications, Announced::new),
+                    found -> portReuse(found.listed().docker(), found.publications()));
+        }
         return publications;
+    }
+
+    /** The daemon does not need these requests, so their failure does not fail the check. */
+    private static Finding portReuse(DockerContainers docker, List<Publication> publications) {
+        try {
+            return PortReuseCheck.of(
+                    publications,
+                    docker.containers(List.of(), List.of()),
+                    id -> docker.inspect(
+                            id, details -> details.path("HostConfig").path("PortBindings")));
+        } catch (RollcallException e) {
+            return Finding.notChecked("cannot compare the containers' ports: " + e.getMessage());
+        }
     }
 
     private Listed list() {
