@@ -13,17 +13,19 @@
 #
 # If you start the service with -f or --env-file, first read docs/etcd-presence-reference.md#if-a-deployment-is-refused
 #
-# The instance's security group must allow the load balancer on Docker's random ports, 32768 to 60999.
+# The instance's security group must allow the load balancer on ports 20000 to 20099.
 services:
   api:
     image: nginx:stable-alpine
-    # No host port is named, so Docker picks a free one for each replica.
+    # Docker picks a free port of this range for each replica. Give each service its own range below 32768, so that a
+    # port that is still registered cannot pass to another service.
     ports:
-      - "80"
+      - "20000-20099:80"
     labels:
       rollcall.80.announce: alb/us-east-1/api/multiple
     # A replica is announced only while this check succeeds. Its DNS name is api.svc.example.com.
     # deploy.sh creates /dev/shm/draining to withdraw a replica that still serves requests.
+    # Do not test a database or another shared dependency here, because its outage would withdraw every replica.
     healthcheck:
       test: test ! -e /dev/shm/draining && wget -q -O /dev/null http://127.0.0.1/
       interval: 2s
