@@ -257,7 +257,8 @@ final class Fleet implements AutoCloseable {
         activities.add(autoScaling.submit(activity));
     }
 
-    private int forwardedPort(String id, int port) {
+    /** Returns the port on the loopback address that leads to a port of an instance. */
+    int forwardedPort(String id, int port) {
         return forwardedPorts.computeIfAbsent(id + ":" + port, member -> {
             try {
                 return scene.vpc.forward(running.get(id).guest(), port);

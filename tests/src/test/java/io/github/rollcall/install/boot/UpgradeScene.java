@@ -14,20 +14,34 @@ import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
-/** A reader of the upgrade guide, who starts with the last release's own bundle or package of elb-presence. */
+/** A reader of the upgrade guide, who starts with the last release's own bundles or packages. */
 abstract class UpgradeScene extends GuideScene {
     static final Release LAST = Release.newest();
 
-    private static Path lastBundles;
+    private static final Map<String, String> SCRIPTS =
+            Map.of("elb-presence", "ElbPresence", "etcd-presence", "EtcdPresence", "lbmanager", "LbManager");
+    private static final Map<String, Path> LAST_BUNDLES = new HashMap<>();
 
-    /** Publishes the last release, and returns its checkout. */
+    /** Publishes the last release of elb-presence, and returns its checkout. */
     Path publishTheLastRelease() throws Exception {
+        return publishTheLastRelease(List.of("elb-presence"));
+    }
+
+    Path publishTheLastRelease(List<String> tools) throws Exception {
         Path checkout = LAST.export(folder.resolve("release"));
-        Run copy = ToolRunner.command(
-                        "cp", "-r", bundlesOf(checkout).toString(), Files.createDirectories(site) + "/bundles")
-                .run();
-        assertThat(copy.exit()).as("%s", copy).isZero();
+        for (String tool : tools) {
+            Run copy = ToolRunner.command(
+                            "cp",
+                            "-rT",
+                            bundlesOf(checkout, tool).toString(),
+                            Files.createDirectories(site) + "/bundles")
+                    .run();
+            assertThat(copy.exit()).as("%s", copy).isZero();
+        }
         new Publisher(checkout, Servers.repository(), (missing, to) -> {}).publish(site, url.toString());
         return checkout;
     }
@@ -55,25 +69,25 @@ abstract class UpgradeScene extends GuideScene {
     }
 
     /** Builds the bundle and the package once for all tests. */
-    private static synchronized Path bundlesOf(Path checkout) throws IOException {
-        if (lastBundles == null) {
+    private static synchronized Path bundlesOf(Path checkout, String tool) throws IOException {
+        if (!LAST_BUNDLES.containsKey(tool)) {
             Path bundles = Files.createTempDirectory("rollcall-last-bundles");
             Runtime.getRuntime().addShutdownHook(new Thread(() -> Servers.delete(bundles)));
-            addBundle(checkout, bundles);
-            lastBundles = bundles;
+            addBundle(checkout, tool, bundles);
+            LAST_BUNDLES.put(tool, bundles);
         }
-        return lastBundles;
+        return LAST_BUNDLES.get(tool);
     }
 
     /** The release's own ./jbang would build its library again, so this one is used in its place. */
-    private static void addBundle(Path checkout, Path bundles) throws IOException {
+    private static void addBundle(Path checkout, String tool, Path bundles) throws IOException {
         String jbang = ToolRunner.root().resolve("jbang").toString();
         Programs.write(
                 checkout.resolve("jbang"),
-                "#!/bin/sh\nexec '%s' --quiet \"$2\" ${4:+tools} '%s/scripts/ElbPresence.java'\n"
-                        .formatted(jbang, checkout));
+                "#!/bin/sh\nexec '%s' --quiet \"$2\" ${4:+tools} '%s/scripts/%s.java'\n"
+                        .formatted(jbang, checkout, SCRIPTS.get(tool)));
         Run run = ToolRunner.command(jbang, checkout + "/scripts/Install.java", "--from", checkout.toString())
-                .args("--bundle", bundles.toString(), "--deb", "elb-presence")
+                .args("--bundle", bundles.toString(), "--deb", tool)
                 .start();
         assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isZero();
     }
