@@ -1,7 +1,10 @@
 package io.github.rollcall.elbpresence;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.StateFile;
 import io.github.rollcall.tool.internal.StateFolders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,10 +44,11 @@ final class MarkFile {
         return line;
     }
 
+    /** Does not wait for the disk, because that would delay a deregistration or a restart. */
     void set(String text) {
         if (!line.equals(text)) {
             line = text;
-            withFile(path -> Files.writeString(path, text + "\n"));
+            withFile(path -> StateFile.at(path).writeWithoutSync((text + "\n").getBytes(UTF_8)));
         }
     }
 
