@@ -3,8 +3,8 @@ package io.github.rollcall.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.etcd.internal.WatchGap;
+import io.github.rollcall.etcd.internal.WatcherDetails;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,16 +12,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what a watcher tells its listener about the gap in which changes were made. */
 class WatchGapTest extends PrefixWatcherScene {
+    private PrefixWatcher watcher;
+
     @Test
     void aLostConnectionDiffersFromARestartOfEtcd() {
         List<WatchGap> gaps = new CopyOnWriteArrayList<>();
         try (EtcdConnection connection = new EtcdOptions().connect(List.of(proxy.url()), Duration.ofMinutes(1))) {
             proxy.muteWatches();
-            PrefixWatcher watcher = new PrefixWatcher(
+            watcher = new PrefixWatcher(
                     connection,
                     P,
                     Duration.ofMinutes(1),
-                    changes -> gaps.add(ReportedKeys.gapOf(changes)),
+                    changes -> gaps.add(WatcherDetails.gapOf(watcher)),
                     reason -> {});
             watcher.readOnce();
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.KeyRevisions;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.etcd.internal.WatchGap;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
 import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
@@ -16,6 +15,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.process.ChangeHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +54,7 @@ class VanishedKeysTest {
             store.keys.remove(key);
             revisions.put("/p/" + key, change.startsWith("-") ? PrefixWatcher.DELETED : store.put(key));
         }
-        assertThat(vanished.apply(new ReportedKeys(revisions, gap))).containsExactly(API);
+        assertThat(vanished.apply(Map.copyOf(revisions), gap)).containsExactly(API);
         return after(0);
     }
 

@@ -3,7 +3,6 @@ package io.github.rollcall.lbmanager.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.KeyRevisions;
-import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.etcd.internal.WatchGap;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
@@ -167,7 +166,7 @@ final class Replica implements ReconcileQueue.Scheduler {
                     .subList(eventsSeen, etcd.history.size())
                     .forEach(event -> changes.put(SimulatedEtcd.PATH + "/" + event.key(), event.revision()));
             eventsSeen = etcd.history.size();
-            loop.keysChanged(vanished.apply(new ReportedKeys(changes, gap)));
+            loop.keysChanged(vanished.apply(changes, gap));
         }
         if (hasCome(watchesAt)) {
             gap = WatchGap.NONE;

@@ -12,7 +12,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.github.rollcall.etcd.internal.ReportedKeys;
-import io.github.rollcall.etcd.internal.WatchGap;
+import io.github.rollcall.etcd.internal.WatcherDetails;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The listeners run on the thread that calls {@link #run()} or {@link #readOnce()}. The other methods are thread-safe.
  */
 @NullMarked
-public final class PrefixWatcher {
+public final class PrefixWatcher extends WatcherDetails {
     /** Stands in place of the revision of a deleted key. */
     public static final long DELETED = 0;
 
@@ -211,17 +211,24 @@ public final class PrefixWatcher {
             reset("etcd was restored from a backup: key revisions decreased");
         }
         if (!changes.isEmpty() || reported == 0) {
-            WatchGap gap = interruption
-                    .map(start -> new WatchGap(etcd.timeline.since(start.nanoTime()), start.term() != term))
-                    .orElse(WatchGap.NONE);
             // If the listener fails, the changes remain unknown and are reported again.
-            changed.accept(new ReportedKeys(changes, gap));
+            changed.accept(new ReportedKeys(changes));
         }
         interruption = Optional.empty();
         known = current;
         checksum = 0;
         current.forEach((key, modified) -> checksum += KeyChecksum.hash(key, modified));
         caughtUpTo(revision);
+    }
+
+    @Override
+    protected Duration gapLength() {
+        return interruption.map(start -> etcd.timeline.since(start.nanoTime())).orElse(Duration.ZERO);
+    }
+
+    @Override
+    protected boolean hadElectionInGap() {
+        return interruption.filter(start -> start.term() != term).isPresent();
     }
 
     /** Reads all pages at one revision, and returns that revision. */

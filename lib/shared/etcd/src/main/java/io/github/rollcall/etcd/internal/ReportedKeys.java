@@ -12,16 +12,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ReportedKeys extends AbstractMap<String, Long> {
     private final KeyRevisions keys;
-    private final WatchGap gap;
 
-    public ReportedKeys(KeyRevisions keys, WatchGap gap) {
+    public ReportedKeys(KeyRevisions keys) {
         this.keys = keys;
-        this.gap = gap;
-    }
-
-    /** Returns the gap in which these changes were made, or {@link WatchGap#NONE}. */
-    public static WatchGap gapOf(Map<String, Long> revisions) {
-        return revisions instanceof ReportedKeys reported ? reported.gap : WatchGap.NONE;
     }
 
     /** Visits the keys of any map. If the map is from a watcher, the visitor receives the strings that the watcher stores. */

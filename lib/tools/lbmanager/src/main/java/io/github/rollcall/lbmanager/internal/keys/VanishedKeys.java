@@ -3,7 +3,6 @@ package io.github.rollcall.lbmanager.internal.keys;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.github.rollcall.etcd.PrefixWatcher;
-import io.github.rollcall.etcd.internal.ReportedKeys;
 import io.github.rollcall.etcd.internal.WatchGap;
 import io.github.rollcall.lbmanager.MembershipKey;
 import io.github.rollcall.lbmanager.api.LoadBalancerId;
@@ -45,9 +44,8 @@ public final class VanishedKeys {
     }
 
     /** Applies a watcher's changes to the index, and returns the load balancers whose keys have changed. */
-    public synchronized Set<LoadBalancerId> apply(Map<String, Long> revisions) {
+    public synchronized Set<LoadBalancerId> apply(Map<String, Long> revisions, WatchGap gap) {
         Set<LoadBalancerId> touched = index.apply(revisions);
-        WatchGap gap = ReportedKeys.gapOf(revisions);
         boolean followsGap = gap.length().compareTo(gap.hadElection() ? LONG_GAP : SHORTEST_GAP) >= 0;
         forgetIfExpired();
         if (!followsGap && awaited.isEmpty()) {
