@@ -31,7 +31,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -217,57 +216,28 @@ public final class LoadBalancerReconciler {
         @Override
         public Optional<Duration> makeRoom(Set<Member> old) {
             long now = nanoTime.getAsLong();
-            RoomRule.Wait wait = RoomRule.Wait.of(before.roomWaitSince(), now);
-            List<MemberHealth> health;
-            try {
-                health = balancer().health();
-            } catch (RollcallException e) {
-                logUnknownHealth(e);
-                if (!RoomRule.waitsForHealth(e, wait)) {
-                    return makeRoom(old, Set.of(), wait, now);
+            RoomRule.Decision decision = RoomRule.decide(old, actual.members(), readHealth(), before.roomWait(), now);
+            if (decision.leaving().isEmpty()) {
+                if (!decision.next().equals(before.roomWait())) {
+                    state.roomWaitChanged(decision.next());
                 }
-                if (wait == RoomRule.Wait.NOT_BEGUN) {
-                    state.roomWaitBeganWithoutHealth(now);
-                }
-                return keepWaiting(now);
+                return keepWaiting(decision.next().elapsed(now));
             }
-            if (state.roomWaitLacksHealth()) {
-                return makeRoom(old, inService(health), RoomRule.Wait.NOT_BEGUN, now);
-            }
-            return wait == RoomRule.Wait.TIMED_OUT && RoomRule.isStalled(old, health)
-                    ? keepWaiting(now)
-                    : makeRoom(old, inService(health), wait, now);
-        }
-
-        private Optional<Duration> makeRoom(Set<Member> old, Set<Member> inService, RoomRule.Wait wait, long now) {
-            Set<Member> leaving = RoomRule.leaving(old, actual.members(), inService, wait);
-            if (leaving.isEmpty()) {
-                if (wait == RoomRule.Wait.NOT_BEGUN) {
-                    state.roomWaitBegan(now);
-                }
-                return keepWaiting(now);
-            }
-            Optional<Duration> next = deregisterOnly(leaving);
+            Optional<Duration> next = deregisterOnly(decision.leaving());
             if (next.equals(CONTINUE)) {
-                if (wait == RoomRule.Wait.TIMED_OUT) {
+                if (decision.isAfterTimeout()) {
                     state.log()
                             .warn(
                                     "old members left before a new member was seen in service",
                                     "after",
                                     RoomRule.LONGEST_WAIT);
                 }
-                if (Collections.disjoint(Sets.difference(old, leaving), inService)) {
-                    state.roomWaitEnded();
-                } else {
-                    state.roomWaitBegan(now);
-                }
+                state.roomWaitChanged(decision.next());
             }
             return next;
         }
 
-        private Optional<Duration> keepWaiting(long now) {
-            Duration waited =
-                    Duration.ofNanos(now - state.snapshot().roomWaitSince().orElse(now));
+        private Optional<Duration> keepWaiting(Duration waited) {
             Duration nextPoll = healthPollAfter(waited);
             if (waited.compareTo(RoomRule.FAILS_AFTER) >= 0) {
                 state.waitTimedOut(new RollcallException(
@@ -281,17 +251,16 @@ public final class LoadBalancerReconciler {
 
         @Override
         public Optional<Duration> freeOnePlace(Set<Member> old) {
-            Set<Member> inService = Set.of();
-            try {
-                inService = inService(balancer().health());
-            } catch (RollcallException e) {
-                logUnknownHealth(e);
-            }
-            return deregisterOnly(RoomRule.unhealthyFirst(old, inService, 1));
+            return deregisterOnly(RoomRule.unhealthyFirst(old, readHealth().inService(), 1));
         }
 
-        private void logUnknownHealth(RollcallException failure) {
-            state.log().info("cannot read the health of the members: " + failure.getMessage());
+        private RoomRule.Health readHealth() {
+            try {
+                return new RoomRule.Health.Reported(balancer().health());
+            } catch (RollcallException e) {
+                state.log().info("cannot read the health of the members: " + e.getMessage());
+                return new RoomRule.Health.Failed(e);
+            }
         }
 
         private Optional<Duration> deregisterOnly(Set<Member> members) {
@@ -479,13 +448,6 @@ public final class LoadBalancerReconciler {
         private DnsApi dns() {
             return (DnsApi) apis.apply(id);
         }
-    }
-
-    private static Set<Member> inService(List<MemberHealth> all) {
-        return all.stream()
-                .filter(health -> health.state() == MemberHealth.State.IN_SERVICE)
-                .map(MemberHealth::member)
-                .collect(Collectors.toSet());
     }
 
     private static Duration healthPollAfter(Duration waited) {

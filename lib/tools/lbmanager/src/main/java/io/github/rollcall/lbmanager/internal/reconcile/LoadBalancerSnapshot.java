@@ -6,7 +6,6 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param owned the members that lbmanager registered itself. They are tracked only with {@code --policy owned}.
  * @param plan the last plan for removals, which names the members that a guard holds back
- * @param roomWaitSince when the old members of a full load balancer began to wait for a new one, as {@link System#nanoTime()}
+ * @param roomWait what the old members of a full load balancer wait for
  * @param failure the failure of the last reconciliation
  * @param lastSuccess when the load balancer was last changed or found to match its keys, or the epoch if never
  * @param retryAt when a failure or a refused member is retried
@@ -32,7 +31,7 @@ public record LoadBalancerSnapshot(
         ChangePlan plan,
         Refusals refusals,
         Optional<SwitchOver> switchOver,
-        OptionalLong roomWaitSince,
+        RoomWait roomWait,
         Optional<RollcallException> failure,
         Instant lastSuccess,
         Optional<Instant> retryAt,
@@ -73,7 +72,7 @@ public record LoadBalancerSnapshot(
                 NO_PLAN,
                 Refusals.NONE,
                 Optional.empty(),
-                OptionalLong.empty(),
+                new RoomWait.None(),
                 Optional.empty(),
                 Instant.EPOCH,
                 Optional.empty(),
@@ -93,7 +92,7 @@ public record LoadBalancerSnapshot(
 
     /** Returns true if neither a new member nor a read is awaited, or if the wait has failed or timed out. */
     public boolean isSettled() {
-        return (switchOver.isEmpty() && roomWaitSince.isEmpty() && reliability != Reliability.AWAITED)
+        return (switchOver.isEmpty() && !roomWait.hasBegun() && reliability != Reliability.AWAITED)
                 || failure.isPresent();
     }
 }

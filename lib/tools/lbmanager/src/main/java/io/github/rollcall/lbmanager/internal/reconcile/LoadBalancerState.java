@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,8 +47,7 @@ public final class LoadBalancerState {
     private ChangePlan plan = LoadBalancerSnapshot.NO_PLAN;
     private Refusals refusals = Refusals.NONE;
     private Optional<SwitchOver> switchOver = Optional.empty();
-    private OptionalLong roomWaitSince = OptionalLong.empty();
-    private boolean roomWaitLacksHealth;
+    private RoomWait roomWait = new RoomWait.None();
     private Instant lastSuccess = Instant.EPOCH;
     private Optional<Instant> retryAt = Optional.empty();
     private long changes;
@@ -84,7 +82,7 @@ public final class LoadBalancerState {
                 plan,
                 refusals,
                 switchOver,
-                roomWaitSince,
+                roomWait,
                 Optional.ofNullable(outage.current()),
                 lastSuccess,
                 retryAt,
@@ -160,7 +158,7 @@ public final class LoadBalancerState {
         ownership = record.map(Ownership::of).orElse(Ownership.NONE);
         refusals = Refusals.NONE;
         switchOver = Optional.empty();
-        roomWaitSince = OptionalLong.empty();
+        roomWait = new RoomWait.None();
         assume(new Observation.Unread());
         if (record.isPresent()) {
             lag = lag.afterPossibleChange(clock.instant());
@@ -236,30 +234,14 @@ public final class LoadBalancerState {
         refusals = refusals.afterDeparture(now);
     }
 
-    /** The remaining old members of a full load balancer wait for a new one from now on. */
-    synchronized void roomWaitBegan(long now) {
-        if (roomWaitSince.isEmpty()) {
+    synchronized void roomWaitChanged(RoomWait next) {
+        if (next.hasBegun() && !roomWait.hasBegun()) {
             log.info(
                     "the load balancer is full; healthy old members stay until a new member is in service",
                     "limit",
                     RoomRule.LONGEST_WAIT);
         }
-        roomWaitSince = OptionalLong.of(now);
-        roomWaitLacksHealth = false;
-    }
-
-    /** Begins that wait before any member has left, because AWS fails to report which members are healthy. */
-    synchronized void roomWaitBeganWithoutHealth(long now) {
-        roomWaitBegan(now);
-        roomWaitLacksHealth = true;
-    }
-
-    synchronized boolean roomWaitLacksHealth() {
-        return roomWaitSince.isPresent() && roomWaitLacksHealth;
-    }
-
-    synchronized void roomWaitEnded() {
-        roomWaitSince = OptionalLong.empty();
+        roomWait = next;
     }
 
     synchronized void planned(ChangePlan next) {
@@ -286,7 +268,7 @@ public final class LoadBalancerState {
     /** No more changes are possible for now. Refused and held-back members may remain. */
     public synchronized void settled(DesiredMembers desired) {
         switchOver = Optional.empty();
-        roomWaitSince = OptionalLong.empty();
+        roomWait = new RoomWait.None();
         outage.recovered();
         retryAt = Optional.empty();
         if (refusals.reasons().isEmpty() && plan.heldBack().isEmpty()) {

@@ -114,7 +114,7 @@ public final class Planner {
             return new Step.Settle(plan);
         }
         if (!waitsForSuccessor(input)) {
-            boolean isMakingRoom = input.state().roomWaitSince().isPresent() && !wanted.isEmpty();
+            boolean isMakingRoom = input.state().roomWait().hasBegun() && !wanted.isEmpty();
             return refusals.lackRoom() || isMakingRoom
                     ? new Step.MakeRoom(plan.deregister())
                     : new Step.Deregister(plan);

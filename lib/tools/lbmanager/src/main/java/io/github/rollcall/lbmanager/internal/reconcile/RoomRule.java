@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,42 +31,76 @@ final class RoomRule {
     /** A wait without a result of the health checks is a failure after this time. A working NLB can need over 5 minutes. */
     static final Duration FAILS_AFTER = Duration.ofMinutes(10);
 
-    /** The state of the wait for a new member to be in service. */
-    enum Wait {
-        NOT_BEGUN,
-        RUNNING,
-        TIMED_OUT;
+    /** The result of the request for the members' health. */
+    sealed interface Health {
+        record Reported(List<MemberHealth> members) implements Health {}
 
-        /** Both times are values of {@link System#nanoTime()}. */
-        static Wait of(OptionalLong since, long now) {
-            if (since.isEmpty()) {
-                return NOT_BEGUN;
-            }
-            return now - since.getAsLong() < LONGEST_WAIT.toNanos() ? RUNNING : TIMED_OUT;
+        record Failed(RollcallException failure) implements Health {}
+
+        /** Returns the members that are known to be in service. */
+        default Set<Member> inService() {
+            return this instanceof Reported reported
+                    ? reported.members().stream()
+                            .filter(one -> one.state() == MemberHealth.State.IN_SERVICE)
+                            .map(MemberHealth::member)
+                            .collect(Collectors.toSet())
+                    : Set.of();
+        }
+    }
+
+    /**
+     * What happens now.
+     *
+     * @param leaving the members that leave, or none if all of them have to wait
+     * @param next the wait that applies after these members have left
+     * @param isAfterTimeout whether they leave after {@link #LONGEST_WAIT}
+     */
+    record Decision(Set<Member> leaving, RoomWait next, boolean isAfterTimeout) {
+        static Decision keepAll(RoomWait next) {
+            return new Decision(Set.of(), next, false);
         }
     }
 
     private RoomRule() {}
 
     /**
-     * Returns the members that leave now. The result is empty if all of them have to wait.
+     * Decides which members leave now, and what the others wait for.
      *
      * @param old the registered members that the plan removes
      * @param registered all registered members
-     * @param inService the members that are known to be in service
      */
-    static Set<Member> leaving(Set<Member> old, Set<Member> registered, Set<Member> inService, Wait wait) {
+    static Decision decide(Set<Member> old, Set<Member> registered, Health health, RoomWait wait, long now) {
+        // A wait for the health has succeeded as soon as AWS reports it, however long that took.
+        boolean isFulfilled = wait instanceof RoomWait.ForHealth && health instanceof Health.Reported;
+        boolean isTimedOut = !isFulfilled && wait.elapsed(now).compareTo(LONGEST_WAIT) >= 0;
+        if (health instanceof Health.Failed failed && waitsForHealth(failed.failure(), wait, isTimedOut)) {
+            return Decision.keepAll(wait.hasBegun() ? wait : new RoomWait.ForHealth(now));
+        }
+        if (isTimedOut && health instanceof Health.Reported reported && isStalled(old, reported)) {
+            return Decision.keepAll(wait);
+        }
+        Set<Member> inService = health.inService();
+        Set<Member> leaving = leaving(old, registered, inService, wait, isTimedOut);
+        if (leaving.isEmpty()) {
+            return Decision.keepAll(wait instanceof RoomWait.ForNewMember ? wait : new RoomWait.ForNewMember(now));
+        }
+        boolean keepsHealthy = !Collections.disjoint(Sets.difference(old, leaving), inService);
+        return new Decision(leaving, keepsHealthy ? new RoomWait.ForNewMember(now) : new RoomWait.None(), isTimedOut);
+    }
+
+    private static Set<Member> leaving(
+            Set<Member> old, Set<Member> registered, Set<Member> inService, RoomWait wait, boolean isTimedOut) {
         Set<Member> staying = Sets.difference(registered, old);
         Set<Member> unhealthy = Set.copyOf(Sets.difference(old, inService));
         int half = Math.max(1, old.size() / 2);
         if (!Collections.disjoint(staying, inService)) {
             return old;
         }
-        if (wait == Wait.TIMED_OUT || unhealthy.equals(old)) {
+        if (isTimedOut || unhealthy.equals(old)) {
             // A load balancer without a healthy member can still send requests to the unhealthy ones.
             return staying.isEmpty() ? unhealthyFirst(old, inService, half) : old;
         }
-        if (wait == Wait.RUNNING) {
+        if (wait instanceof RoomWait.ForNewMember) {
             return unhealthy;
         }
         // A member that stays may never become healthy, so new members need room. Half of all members are kept, because
@@ -76,23 +110,19 @@ final class RoomRule {
     }
 
     /** Returns true if no member leaves after this failure to read the health. A role can replace members without that permission. */
-    static boolean waitsForHealth(RollcallException failure, Wait wait) {
-        return switch (wait) {
-            case NOT_BEGUN -> failure.exit() == ExitCode.UNAVAILABLE;
-            case RUNNING -> true;
-            case TIMED_OUT -> failure.exit() != ExitCode.REFUSED;
-        };
+    private static boolean waitsForHealth(RollcallException failure, RoomWait wait, boolean isTimedOut) {
+        if (isTimedOut) {
+            return failure.exit() != ExitCode.REFUSED;
+        }
+        return wait.hasBegun() || failure.exit() == ExitCode.UNAVAILABLE;
     }
 
     /** Returns true if only old members are in service, and AWS has not finished the registration of another member. */
-    static boolean isStalled(Set<Member> old, List<MemberHealth> health) {
-        List<Member> inService = health.stream()
-                .filter(one -> one.state() == MemberHealth.State.IN_SERVICE)
-                .map(MemberHealth::member)
-                .toList();
+    private static boolean isStalled(Set<Member> old, Health.Reported health) {
+        Set<Member> inService = health.inService();
         return !inService.isEmpty()
                 && old.containsAll(inService)
-                && health.stream()
+                && health.members().stream()
                         .anyMatch(one -> one.state() == MemberHealth.State.INITIAL && !old.contains(one.member()));
     }
 
