@@ -123,10 +123,14 @@ class LbManager extends Tool {
         @Option(names = "--dry-run", hidden = true, description = "Has no effect.")
         private boolean dryRun;
 
+        @Option(names = "--json", description = "Print JSON instead of text.")
+        private boolean json;
+
         @Override
         public Integer call() {
             changes.rules();
-            return survey(balancers).printPlan(changes, System.out);
+            Survey survey = survey(balancers);
+            return json ? survey.printPlanAsJson(changes, System.out) : survey.printPlan(changes, System.out);
         }
     }
 

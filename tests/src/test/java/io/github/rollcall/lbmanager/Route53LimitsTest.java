@@ -109,6 +109,7 @@ class Route53LimitsTest extends LbManagerFixture {
         InProcess.Run plan = lbmanager("plan", "--dns-ttl", "10s").run();
         assertThat(plan.exit()).isEqualTo(2);
         assertThat(plan.out()).isEqualTo(www + ": set TTL 10s\n");
+        assertThat(lbmanager("plan", "--dns-ttl", "10s", "--json").run().out()).contains("\"ttlSeconds\": 10\n");
 
         assertThat(lbmanager("--once", "--dns-ttl", "10s").run().exit()).isZero();
         assertThat(lbmanager("--once", "--dns-ttl", "10s").run().exit()).isZero();

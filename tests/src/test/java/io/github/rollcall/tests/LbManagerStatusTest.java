@@ -89,6 +89,30 @@ class LbManagerStatusTest extends LbManagerScene {
     }
 
     @Test
+    void thePlanAsJsonHasTheChangesAndTheProblems() {
+        String[] ids = instances(2);
+        moto.elb.registerInstancesWithLoadBalancer(r -> r.loadBalancerName(web).instances(i -> i.instanceId(ids[0])));
+        assertThat(objects(lbmanager("plan", "--json").run())).isEmpty();
+        etcd.put("/lbManager/elb/us-east-1/" + web + "/multiple/" + ids[1], "");
+
+        Run changes = lbmanager("plan", "--json").run();
+
+        assertThat(changes.exit()).isEqualTo(2);
+        assertThat(JsonParser.parseString(changes.out()))
+                .isEqualTo(JsonParser.parseString(
+                        "[{loadBalancer: 'elb/us-east-1/%s', register: ['%s'], deregister: ['%s'], heldBack: []}]"
+                                .formatted(web, ids[1], ids[0])));
+
+        etcd.put("/lbManager/elb/us-east-1/zz-missing/multiple/" + ids[1], "");
+        Run guarded = lbmanager("plan", "--json", "--max-removals", "0").run();
+
+        assertThat(guarded.exit()).isEqualTo(78);
+        assertThat(objects(guarded).get(0).get("heldBack").getAsString()).isEqualTo(ids[0]);
+        assertThat(objects(guarded).get(0).get("holdReason").getAsString()).contains("--max-removals");
+        assertThat(objects(guarded).get(1).keySet()).containsExactly("loadBalancer", "problem");
+    }
+
+    @Test
     void planSaysWhatIsHeldBackAndWhy() {
         String[] ids = instances(2);
         moto.elb.registerInstancesWithLoadBalancer(

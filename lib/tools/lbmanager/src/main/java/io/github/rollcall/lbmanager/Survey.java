@@ -17,16 +17,17 @@ import io.github.rollcall.lbmanager.internal.reconcile.Planner;
 import io.github.rollcall.lbmanager.internal.reconcile.RecordSetUpdate;
 import io.github.rollcall.lbmanager.internal.replica.HealthOnDemand;
 import io.github.rollcall.lbmanager.internal.replica.LoadBalancerView;
+import io.github.rollcall.lbmanager.internal.replica.PlanReport;
 import io.github.rollcall.lbmanager.internal.replica.StatusTable;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.process.Status;
-import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +135,7 @@ public final class Survey {
      */
     @Deprecated(since = "0.11.0")
     public int plan(ChangeRules rules, PrintStream out) {
-        return plan(new Planner(rules, Optional.empty()), out);
+        return plan(new Planner(rules, Optional.empty()), report -> out.print(report.text()));
     }
 
     /**
@@ -144,6 +145,18 @@ public final class Survey {
      * @return {@link #SOMETHING} if there are changes, 0 if there are none, or the exit code of the worst problem
      */
     public int printPlan(ManagerOptions.Changes changes, PrintStream out) {
+        return plan(changes, report -> out.print(report.text()));
+    }
+
+    /** Does the same as {@link #printPlan}, but prints JSON, which also lists the load balancers without changes. */
+    public int printPlanAsJson(ManagerOptions.Changes changes, PrintStream out) {
+        List<PlanReport> reports = new ArrayList<>();
+        int code = plan(changes, reports::add);
+        out.print(PlanReport.json(reports));
+        return code;
+    }
+
+    private int plan(ManagerOptions.Changes changes, Consumer<PlanReport> out) {
         if (desired.isEmpty()) {
             Log.of("lbmanager")
                     .warn("there are no keys below " + configPath + "; check --config-path and the etcd endpoints");
@@ -151,15 +164,23 @@ public final class Survey {
         return plan(changes.planner(null), out);
     }
 
-    private int plan(Planner planner, PrintStream out) {
+    private int plan(Planner planner, Consumer<PlanReport> out) {
         observations.forEach((id, observation) -> {
             observation.problem().ifPresent(problem -> Log.of(id.toString()).error(problem.getMessage()));
-            observation.known().ifPresent(actual -> plan(planner, id, actual, out));
+            observation
+                    .known()
+                    .ifPresentOrElse(
+                            actual -> plan(planner, id, actual, out),
+                            () -> out.accept(new PlanReport(
+                                    id,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    observation.problem().map(Throwable::getMessage))));
         });
         return exitCode.get();
     }
 
-    private void plan(Planner planner, LoadBalancerId id, Observation.Members actual, PrintStream out) {
+    private void plan(Planner planner, LoadBalancerId id, Observation.Members actual, Consumer<PlanReport> out) {
         DesiredMembers keys = desired.members(id);
         ChangeRules rules = planner.rules();
         ChangePlan plan = ChangePlan.of(
@@ -174,21 +195,15 @@ public final class Survey {
                 : Set.of();
         Optional<Duration> ttl = planner.ttlToSet(actual, keys);
         raise(plan.isEmpty() && ttl.isEmpty() ? ExitCode.OK : SOMETHING);
-        print(out, id + ": register ", Sets.difference(plan.register(), overflow), "");
-        print(out, id + ": deregister ", plan.deregister(), "");
-        print(out, id + ": hold back ", plan.heldBack(), ": " + plan.holdReason());
-        ttl.ifPresent(value -> out.println(id + ": set TTL " + Durations.format(value)));
-        if (!overflow.isEmpty()) {
-            RollcallException full = Capacity.recordSetIsFull();
+        ChangePlan possible = new ChangePlan(
+                Sets.difference(plan.register(), overflow), plan.deregister(), plan.heldBack(), plan.holdReason());
+        Optional<RollcallException> problem =
+                overflow.isEmpty() ? Optional.empty() : Optional.of(Capacity.recordSetIsFull());
+        out.accept(new PlanReport(id, Optional.of(possible), ttl, problem.map(Throwable::getMessage)));
+        problem.ifPresent(full -> {
             Log.of(id.toString()).error(full.getMessage(), "members", MemberNames.of(overflow));
             raise(full.exit());
-        }
-    }
-
-    private static void print(PrintStream out, String action, Set<Member> members, String reason) {
-        if (!members.isEmpty()) {
-            out.println(action + MemberNames.of(members) + reason);
-        }
+        });
     }
 
     /**
