@@ -11,6 +11,7 @@ import io.github.rollcall.containers.DockerContainers;
 import io.github.rollcall.containers.DrainOptions;
 import io.github.rollcall.containers.EtcdPresenceCheck;
 import io.github.rollcall.containers.EtcdPresenceService;
+import io.github.rollcall.containers.EtcdPresenceStatus;
 import io.github.rollcall.containers.PresenceOptions;
 import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.etcd.EtcdOptions;
@@ -19,6 +20,7 @@ import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,16 +34,17 @@ import picocli.CommandLine.Option;
                     + " under a lease. The keys are deleted when the container stops, and they expire if this tool or its host dies."
         },
         exitCodeList = {
-            "0:stopped by a signal, and all keys were deleted; or --check found no failure",
+            "0:stopped by a signal, and all keys were deleted; --check found no failure; or --status read every target",
             "64:unknown option or malformed value",
-            "69:with --check, Docker, etcd or AWS is unreachable",
+            "69:with --check or --status, Docker, etcd or AWS is unreachable",
             "70:internal error",
-            "75:etcd did not confirm the deletion within --stop-timeout, so the keys expire; or a hook was not completed",
-            "77:etcd, Docker or the metadata service refused access at the start; with --check, also AWS",
-            "78:invalid configuration, such as an unreadable certificate or an unknown host address; with --check, also a bad label"
+            "75:etcd did not confirm the deletion within --stop-timeout, so the keys expire; a hook was not completed; or --status was throttled",
+            "77:etcd, Docker or the metadata service refused access at the start; with --check or --status, also AWS",
+            "78:invalid configuration, such as an unreadable certificate, an unknown host address or a missing target; with --check, also a bad label"
         },
         footer = {
             "  etcd-presence --all --check",
+            "  etcd-presence --all --status",
             "  etcd-presence --all --announce --dns svc.example.com",
             "  docker run -d -p 20000-20099:80 --label rollcall.announce=alb/us-east-1/api/multiple IMAGE"
         })
@@ -81,7 +84,20 @@ class EtcdPresence extends Tool {
     private MonitoringOptions monitoring;
 
     @Mixin
-    private CheckOptions.WithJson check;
+    private CheckOptions check;
+
+    @Option(names = "--status", description = "Print each container's health in its load balancers, and exit.")
+    private boolean status;
+
+    @Option(names = "--json", description = "With --check or --status, print JSON instead of a table.")
+    private boolean json;
+
+    @Option(
+            names = "--replaces",
+            split = ",",
+            hidden = true,
+            description = "The IDs of the old replicas, from deploy.sh.")
+    private List<String> oldIds = List.of();
 
     public static void main(String... args) {
         Tool.main(new EtcdPresence(), args);
@@ -89,6 +105,13 @@ class EtcdPresence extends Tool {
 
     @Override
     public Integer call() {
+        check(!json || status || check.isRequested(), "--json requires --check or --status");
+        check(oldIds.isEmpty() || (status && !json), "--replaces requires --status without --json");
+        if (status) {
+            check(!check.isRequested(), "--status and --check cannot be used together");
+            var command = new EtcdPresenceStatus(docker(), presence, discovery, identity, aws);
+            return oldIds.isEmpty() ? command.print(System.out, json) : command.judgeReplacement(System.out, oldIds);
+        }
         drain.with(leave, hooks, aws);
         if (check.isRequested()) {
             return new EtcdPresenceCheck(this::docker, etcd, presence, discovery, identity, drain).run(check);

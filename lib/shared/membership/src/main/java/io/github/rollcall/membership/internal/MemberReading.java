@@ -1,0 +1,44 @@
+package io.github.rollcall.membership.internal;
+
+import io.github.rollcall.aws.AwsErrors;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.loadbalancer.MemberHealth;
+import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+
+/** The result of one attempt to read a member's health. */
+@NullMarked
+public sealed interface MemberReading {
+    /** AWS has reported the health. */
+    record Known(MemberHealth health) implements MemberReading {}
+
+    /** The request has failed, or the load balancer does not exist. */
+    record Unknown(RollcallException failure) implements MemberReading {
+        /** Returns true if the request was throttled or got a server error. Both prove that there is a route to AWS. */
+        public boolean isServerFailure() {
+            return AwsErrors.isThrottling(failure)
+                    || (failure.getCause() instanceof AwsServiceException error && error.statusCode() >= 500);
+        }
+    }
+
+    /** Reads members of one load balancer, and returns the results in the same order. */
+    static List<MemberReading> of(MemberSource source, BalancerKey key, List<Member> members) {
+        try {
+            List<MemberHealth> health = new MemberReader(source, key, members, new HashSet<>())
+                    .read()
+                    .orElseThrow(() -> RollcallException.withRemedy(
+                            ExitCode.CONFIG,
+                            "the load balancer or hosted zone does not exist",
+                            "check the name, the region and the AWS account",
+                            null));
+            return health.stream().<MemberReading>map(Known::new).toList();
+        } catch (RollcallException e) {
+            return members.stream().<MemberReading>map(member -> new Unknown(e)).toList();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.github.rollcall.containers.internal.status;
+
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.BalancerType;
+import io.github.rollcall.membership.ConfigPath;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The members that a container can have. The caller may not know the daemon's {@code --config-path}, {@code --network} and
+ * {@code --host-ip}, so this class allows for each value that the daemon can use for the container.
+ *
+ * @param hostAddresses the addresses with which the daemon may announce this host
+ */
+@NullMarked
+public record ContainerTargets(Publication publication, Set<String> hostAddresses) {
+    private static final Pattern PATH_IN_LABEL =
+            Pattern.compile("(?:^|[,\\s])((?:/[\\w.-]+){1,16}?)/(?:alb|elb|route53)/");
+
+    /** Returns the given options, completed with the path in the container's labels and with its networks. */
+    public static Discovery discovery(Discovery given, ListedContainer container) {
+        ConfigPath path = given.announcePath()
+                .orElseGet(() -> ConfigPath.of(labelValues(container)
+                        .flatMap(value -> PATH_IN_LABEL.matcher(value).results())
+                        .map(match -> match.group(1))
+                        .findFirst()
+                        .orElse(ConfigPath.DEFAULT)));
+        List<String> networks = given.networks().isEmpty()
+                ? container.networks().keySet().stream().sorted().toList()
+                : given.networks();
+        return new Discovery(Optional.of(path), Optional.empty(), networks);
+    }
+
+    private static Stream<String> labelValues(ListedContainer container) {
+        return container.labels().entrySet().stream()
+                .filter(label -> label.getKey().endsWith(".announce"))
+                .map(label -> label.getValue());
+    }
+
+    String name() {
+        return publication.container().name();
+    }
+
+    /** Returns true if a label names the load balancer, even if that label yields no member. */
+    boolean mentions(String balancer) {
+        return labelValues(publication.container().listed()).anyMatch(value -> value.contains(balancer + "/"));
+    }
+
+    /** Returns the derived member, followed by the same port on the other addresses of the container or the host. */
+    List<Member> candidates(Announcement announcement) {
+        Member derived = announcement.member().member();
+        Stream<Member> others = Stream.<Collection<String>>of(ownAddresses(), hostAddresses)
+                .filter(addresses -> addresses.contains(derived.id()))
+                .flatMap(Collection::stream)
+                .sorted()
+                .map(address -> new Member(address, derived.port()));
+        return Stream.concat(Stream.of(derived), others).distinct().toList();
+    }
+
+    /** Returns the announcements that end with this container. The members of the others are the whole host. */
+    List<Announcement> ownAnnouncements() {
+        return publication.announcements().stream()
+                .filter(one -> one.member().balancer().type() == BalancerType.ALB
+                        || ownAddresses().contains(one.member().member().id()))
+                .toList();
+    }
+
+    private List<String> ownAddresses() {
+        return publication.container().listed().networks().values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+}

@@ -1,0 +1,81 @@
+package io.github.rollcall.containers.internal.status;
+
+import io.github.rollcall.loadbalancer.internal.TrafficRule;
+import io.github.rollcall.loadbalancer.internal.TrafficState;
+import io.github.rollcall.membership.internal.MemberReading;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides whether a deployment may remove its old replicas. It is a pure function. */
+@NullMarked
+final class ReplacementRule {
+    /** A later verdict overrides an earlier one. Released copies of deploy.sh depend on the exit codes. */
+    enum Verdict {
+        /** A new replica is in service, so the old replicas may go. */
+        READY(0),
+        /** No old replica is in service either. They may go, because the deployment may be the repair. */
+        NOTHING_TO_KEEP(10),
+        /** The credentials are missing, are denied, or belong to an account without this load balancer. */
+        NO_ACCESS(11),
+        /** AWS is unreachable. Only the caller knows whether that is normal on this host. */
+        NO_ROUTE(12),
+        /** AWS fails to report the health, so the old replicas must stay. */
+        AWS_FAILS(13),
+        /** Only old replicas are in service, so they must stay. */
+        KEEP(14),
+        /** The old replicas must stay for one load balancer, and this host may never be able to read another one. */
+        KEEP_PARTLY_READ(15);
+
+        final int exitCode;
+
+        Verdict(int exitCode) {
+            this.exitCode = exitCode;
+        }
+    }
+
+    private ReplacementRule() {}
+
+    /** Returns the verdict for one load balancer. */
+    static Verdict judge(List<MemberReading> oldReplicas, List<MemberReading> newReplicas) {
+        if (newReplicas.stream().anyMatch(ReplacementRule::isInService)) {
+            return Verdict.READY;
+        }
+        Verdict verdict = Stream.concat(oldReplicas.stream(), newReplicas.stream())
+                .map(ReplacementRule::withoutReplacement)
+                .max(Comparator.naturalOrder())
+                .orElse(Verdict.NOTHING_TO_KEEP);
+        // The deployer's policy may not cover a load balancer that this release adds.
+        return verdict == Verdict.NO_ACCESS && oldReplicas.isEmpty() ? Verdict.NOTHING_TO_KEEP : verdict;
+    }
+
+    /** Returns the verdict for a service, from those of its load balancers. */
+    static Verdict combine(Collection<Verdict> verdicts) {
+        Verdict worst = verdicts.stream().max(Comparator.naturalOrder()).orElse(Verdict.READY);
+        boolean mustStay = worst == Verdict.KEEP || worst == Verdict.AWS_FAILS;
+        boolean isAnyUnread = verdicts.contains(Verdict.NO_ACCESS) || verdicts.contains(Verdict.NO_ROUTE);
+        return mustStay && isAnyUnread ? Verdict.KEEP_PARTLY_READ : worst;
+    }
+
+    private static Verdict withoutReplacement(MemberReading reading) {
+        if (reading instanceof MemberReading.Unknown unknown) {
+            if (unknown.isServerFailure()) {
+                return Verdict.AWS_FAILS;
+            }
+            return unknown.failure().isTransient() ? Verdict.NO_ROUTE : Verdict.NO_ACCESS;
+        }
+        if (reading instanceof MemberReading.Known known && known.health().isTemporarilyUnknown()) {
+            return Verdict.AWS_FAILS;
+        }
+        return isInService(reading) ? Verdict.KEEP : Verdict.NOTHING_TO_KEEP;
+    }
+
+    private static boolean isInService(MemberReading reading) {
+        return reading instanceof MemberReading.Known known
+                && TrafficRule.judge(new TrafficRule.Reading.Listed(known.health()), Set.of())
+                        == TrafficState.IN_SERVICE;
+    }
+}
