@@ -1,17 +1,5 @@
 #!/bin/sh
-# Replaces the replicas of a Compose service without a gap. Run it in the folder of compose.yaml:
-#
-#   ./deploy.sh SERVICE
-#
-# The service needs a health check that fails while /dev/shm/draining exists, and must not name a host port.
-# If the script is interrupted, run it again. If you start the service with -f, --env-file or -p, give the script the same
-# values in COMPOSE_FILE, COMPOSE_ENV_FILES or COMPOSE_PROJECT_NAME.
-#
-#   JOIN_SECONDS   how long the load balancer needs to send traffic to a new target (default: 60)
-#   DRAIN_SECONDS  how long requests still arrive after a target is deregistered (default: 30)
-#
-# If root runs the script while the lbmanager unit is active, the old replicas stay until AWS shows a new replica in service.
-# If that takes 5 minutes longer than JOIN_SECONDS, the script rolls back and exits with 75.
+# Replaces the replicas of a Compose service without a gap.
 #
 # During a deployment, the labels of the empty volume PROJECT_SERVICE_deploying record the original number of replicas.
 # If that volume is pruned and the deployment is then interrupted, the next run keeps the increased number.
@@ -19,6 +7,22 @@
 # Lists of container IDs are split into words on purpose.
 # shellcheck disable=SC2086
 set -eu
+
+usage() {
+  cat <<'END'
+Usage: deploy.sh SERVICE
+
+Replaces the replicas of a Compose service without a gap. Run it in the folder of compose.yaml. If it is interrupted, run it again.
+The service needs a health check that fails while /dev/shm/draining exists. It may name a range of host ports, but no fixed port.
+If you start the service with -f, --env-file or -p, set the same values in COMPOSE_FILE, COMPOSE_ENV_FILES or COMPOSE_PROJECT_NAME.
+
+  JOIN_SECONDS    how long the load balancer needs to send traffic to a new target (default: 60)
+  DRAIN_SECONDS   how long requests still arrive after a target is deregistered (default: 30)
+  VERIFY_TRAFFIC  whether the old replicas stay until AWS shows a new replica in service: yes or no (default: yes)
+
+Exit codes: 0 deployed, 1 failed, 64 usage error, 75 AWS showed no new replica in service, 78 refused.
+END
+}
 
 say() {
   echo "deploy.sh: $1" >&2
@@ -79,6 +83,16 @@ remove_record() {
   docker volume rm --force "$record" >/dev/null
 }
 
+# Shows why a replica has failed. Its log can contain secrets, so it goes to a file that only this user can read.
+keep_evidence() {
+  result=$(docker inspect --format '{{$last := ""}}{{with .State.Health}}{{range .Log}}
+    {{- $last = printf "%s(exit code %v)" .Output .ExitCode}}{{end}}{{end}}{{$last}}' "$1" | tail -n 5)
+  [ -z "$result" ] || say "the last health check of a new replica ended with: $result"
+  log=$(mktemp "${TMPDIR:-/tmp}/${project}_$service.log.XXXXXX") || return 0
+  timeout 20 docker logs --tail 10000 "$1" >"$log" 2>&1 || say "warning: docker logs failed"
+  say "the log of a new replica is in $log"
+}
+
 # Makes the old replicas serve again, removes the new replicas that are not needed, and fails.
 roll_back() {
   for container in $marked; do
@@ -90,6 +104,7 @@ roll_back() {
     find_serving $new
     kept=$serving
   fi
+  [ -z "$failed" ] || keep_evidence "$failed"
   for container in $new; do
     case $kept in
       *"$container"*) ;;
@@ -105,118 +120,78 @@ roll_back() {
 }
 
 require_new_replicas() {
-  all_serve $new || roll_back "the new replicas are not healthy"
-}
-
-# Prints the load balancers in which the new replicas are new members. A classic load balancer has the whole host as its
-# member, and so does a domain name if the replicas publish a port.
-announced_targets() {
-  for container in $new; do sample=$container; done
-  labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$sample") || exit
-  ports=$(docker port "$sample") || exit
-  types=alb
-  [ -n "$ports" ] || types='alb|route53/[^/]+'
-  printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce=' | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" |
-    sed -E 's,\.?/[a-z]+$,,' | sort -u | xargs
-}
-
-# Prints the member names that containers can have: HOST:PORT for a published port, and otherwise their own addresses.
-member_names() {
-  for container; do
-    ports=$(docker port "$container") || exit
-    for port in $(echo "$ports" | sed 's/.*://'); do
-      for host in $instance $(hostname -I 2>/dev/null); do echo "$host:$port"; done
-    done
-    [ -n "$ports" ] ||
-      docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.GlobalIPv6Address}} {{end}}' "$container" || exit
+  all_serve $new && return
+  for container in $new; do
+    case $serving in *"$container"*) ;; *) failed=$container ;; esac
   done
+  roll_back "the new replicas are not healthy"
 }
 
-unit_has() {
-  printf '%s\n' "$unit" | grep -Eqx "$1"
+# Succeeds if the traffic to these containers is to be verified. A classic load balancer has the whole host as its member.
+needs_verification() {
+  [ "$verify" = yes ] || return
+  labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
+  printf '%s\n' "$labels" | grep -Eq '^rollcall\.([^=]+\.)?announce=.*(alb|route53)/'
 }
 
-# Runs a command with the variables of the lbmanager unit. Only systemd reads the unit's files, because they are not shell.
-in_unit() {
-  properties=
-  while IFS= read -r property; do
-    case $property in
-      Environment=?*) ;;
-      EnvironmentFiles=?*) property=${property% (*} && property=EnvironmentFile=-${property#*=} ;;
-      User=?* | Group=?* | SupplementaryGroups=?*) unit_has DynamicUser=no || continue ;;
-      *) continue ;;
-    esac
-    properties=$(printf '%s\n' "$properties" "--property=$property")
-  done <<END
-$unit
-END
-  (set -f && IFS=$newline && exec systemd-run --quiet --wait --pipe --collect --no-ask-password $properties -- "$@") </dev/null 9<&-
+unit_property() {
+  systemctl show --property "$1" lbmanager.service 2>/dev/null | sed -n "s/^$1=\(.\)/\1/p"
 }
 
-# Sets program to the unit's lbmanager, and options to those of its options that select etcd, the keys and the account.
-# It fails if this user may not start a unit, or if the unit is not active, because its settings may then be wrong.
-find_lbmanager() {
-  unit=$(systemctl show lbmanager.service 2>/dev/null) || return
-  unit_has ActiveState=active || return
-  words=$(printf '%s\n' "$unit" | sed -n 's/^ExecStart=.* argv\[\]=\(.*\) ; ignore_errors=.*/\1/p')
-  program=${words%% *}
-  [ "${program##*/}" = lbmanager ] || return
-  words=$(set -f && in_unit printf '%s\n' $words 2>/dev/null) || return
-  options=$(printf '%s\n' "$words" | awk '
-    is_value { print; is_value = 0; next }
-    /^--(config-path|endpoints|etcd-host|cacert|cert|key|user|profile|region|endpoint-url|aws-[a-z]+|instance-id)(=|$)/ {
-      print
-      is_value = !/=/
-    }')
-}
-
-run_lbmanager() (
+# Runs etcd-presence with the lbmanager unit's access to AWS, which needs root. Only systemd can read the unit's files.
+as_lbmanager() (
+  case $(unit_property ActiveState):$(unit_property ExecStart) in active:*"/lbmanager ; argv"*) ;; *) exit 1 ;; esac
   set -f
+  # Without these options of the unit, the command would use another account or route.
+  options=$(tr '\0' ' ' <"/proc/$(unit_property MainPID)/cmdline" | grep -oE ' --(profile|region|endpoint-url|aws-timeout|instance-id)[ =][^ ]+') || true
+  set -- "$@" $options
+  names=Environment
+  [ "$(unit_property DynamicUser)" = yes ] || names="$names User Group SupplementaryGroups"
+  properties=$(
+    for name in $names; do unit_property $name | sed "s/^/--property=$name=/"; done
+    unit_property EnvironmentFiles | sed 's/\(.*\) (.*/--property=EnvironmentFile=-\1/'
+    env | sed -nE 's/^DOCKER_(HOST|CONTEXT|CONFIG|TLS_VERIFY|CERT_PATH)=/--setenv=&/p'
+  )
+  case $properties in *--property=User=*) properties="$properties$newline--property=SupplementaryGroups=docker" ;; esac
   IFS=$newline
-  in_unit timeout 300 "$program" "$@" $options
+  exec systemd-run --quiet --wait --pipe --collect --no-ask-password $properties -- "$@"
 )
 
-# Reads the table of lbmanager status, and prints which replicas are in service: new, old, none or unknown.
-# If there are several targets, the result is that of the target that is least ready.
-replicas_in_service() {
-  OLD=$old_members NEW=$new_members awk -v targets="$targets" '
-    BEGIN {
-      split(ENVIRON["OLD"], names); for (i in names) age[names[i]] = "old"
-      split(ENVIRON["NEW"], names); for (i in names) age[names[i]] = "new"
-    }
-    /^LOAD BALANCER / { has_table = 1 }
-    {
-      target = tolower($1)
-      member = $3
-      gsub(/\[|\]/, "", member)
-      if (!(member in age) && target ~ /^alb/) sub(/:[0-9]+$/, "", member)
-      if (member == "-" && $6 != "empty") seen[target, "unknown"] = 1
-      if (!(member in age)) next
-      if ($6 " " $7 == "in service") seen[target, age[member]] = 1
-      if ($6 == "unknown" || ($5 == "yes" && $6 == "-")) seen[target, "unknown"] = 1
-    }
-    END {
-      split(tolower(targets), names)
-      for (i in names) {
-        if (seen[names[i], "new"]) continue
-        if (seen[names[i], "old"]) old = 1
-        else if (seen[names[i], "unknown"] || !has_table) unknown = 1
-        else none = 1
-      }
-      print (old ? "old" : unknown ? "unknown" : none ? "none" : "new")
-    }'
+# The deployer's profile may belong to another account, or expire during the deployment.
+as_deployer() {
+  env -u AWS_PROFILE -u AWS_DEFAULT_PROFILE "$@"
 }
 
-not_verified() {
-  say "warning: the traffic to the new replicas was not verified: $1"
+# Asks whether the old replicas may go. Sets reason, and sets verdict to ready, waiting, failing or unverified.
+# After AWS has responded to one caller, only that caller is used, and each of its failures is an outage.
+ask_aws() {
+  program=$(PATH=$PATH:/usr/local/bin && command -v etcd-presence) || program=etcd-presence
+  for caller in ${working_caller:-as_lbmanager as_deployer}; do
+    code=0
+    reason=$($caller timeout 120 "$program" --status --replaces "$(echo $old | tr ' ' ,)" --all --label com.docker.compose.oneoff=False \
+      --label "com.docker.compose.project=$project" --label "com.docker.compose.service=$service" 2>&1 </dev/null 9<&-) || code=$?
+    case $code:$caller in
+      0:*) verdict=ready && return ;;
+      10:*) verdict=unverified working_caller=$caller reason="AWS shows no old replica in service: $reason" && return ;;
+      13:*) verdict=failing working_caller=$caller && return ;;
+      14:*) verdict=waiting working_caller=$caller && return ;;
+      # 15 means that only some load balancers were read. 12 and 124 mean no route to AWS, which lbmanager normally has.
+      15:* | 12:as_lbmanager | 124:as_lbmanager) verdict=failing && return ;;
+      11:*) reason="$reason; the instance's role needs the permissions of examples/iam/etcd-presence.json" ;;
+      12:*) reason="$reason; set HTTPS_PROXY, or add a route to AWS's API" ;;
+      64:* | 127:*) reason="this host needs the command etcd-presence, version 0.15.0 or later (${reason%%"$newline"*})" ;;
+      *) reason="etcd-presence --status exited with $code: $reason" ;;
+    esac
+  done
+  if [ -n "$working_caller" ]; then verdict=failing; else verdict=unverified; fi
 }
 
 # Ends a deployment whose new replicas AWS has not confirmed.
 give_up() {
-  printf '%s\n' "$report" >&2
-  problem="AWS shows no new replica in service in $targets after 5 more minutes"
+  problem="AWS shows no new replica in service after 5 more minutes: $reason; if that is expected, deploy with VERIFY_TRAFFIC=no"
   find_serving $old
   [ -n "$serving" ] || fail "$problem; all replicas were kept, because no old replica is healthy; $unfinished" 75
+  keep_evidence $new
   # The new replicas may get requests although AWS does not show it.
   for container in $new; do docker exec "$container" touch /dev/shm/draining || true; done
   pause "$drain"
@@ -225,29 +200,17 @@ give_up() {
 
 # While AWS fails, the old replicas may be the only ones that can get requests for hours.
 await_traffic() {
-  targets=$(announced_targets)
-  [ -n "$targets" ] || return 0
-  find_lbmanager || { not_verified "that needs root, and an active lbmanager unit on this host" && return; }
   deadline=$(($(date +%s) + 300))
-  instance=
   is_waiting=
   while :; do
-    # The dry run prints a key that ends with the ID of this instance.
-    [ -n "$instance" ] ||
-      instance=$(run_lbmanager announce --dry-run elb/us-east-1/any/multiple 2>/dev/null | sed -n 's,^would put .*/,,p')
-    old_members=$(member_names $old)
-    new_members=$(member_names $new)
-    code=0
-    report=$(run_lbmanager status 2>&1) || code=$?
+    ask_aws
     require_new_replicas
-    case $(printf '%s\n' "$report" | replicas_in_service):$code in
-      new:*) return 0 ;;
-      none:*) not_verified "AWS shows no old replica of ${instance:-this unidentified host} in service either" && return ;;
-      old:* | *:0 | *:65 | *:69 | *:75 | *:124) ;;
-      *) [ -n "$is_waiting" ] || { not_verified "lbmanager status exited with $code: $report" && return; } ;;
+    case $verdict in
+      ready) return 0 ;;
+      unverified) say "warning: the traffic to the new replicas was not verified: $reason" && return ;;
     esac
     [ "$(date +%s)" -lt "$deadline" ] || give_up
-    [ -n "$is_waiting" ] || say "waiting up to 5 minutes until AWS shows a new replica in service in $targets"
+    [ -n "$is_waiting" ] || say "waiting up to 5 minutes until AWS shows a new replica in service: $reason"
     is_waiting=yes
     pause 10
   done
@@ -418,12 +381,13 @@ warn_about_skipped_jobs() {
     section != "services:" || name != service ":" { next }
     /^    pre_start:/ { print service " COMMAND|has a pre_start hook" }
     /^        condition: service_completed_successfully$/ && setting == "depends_on:" { print job "|depends on " job }
-  ' | while IFS='|' read -r arguments reason; do
-    say "warning: $service $reason, which this script does not run; \
+  ' | while IFS='|' read -r arguments relation; do
+    say "warning: $service $relation, which this script does not run; \
 to run it, use the same COMPOSE_ variables with: docker compose run --rm --no-deps $arguments"
   done
 }
 
+case ${1:-} in -h | --help) usage && exit ;; esac
 [ $# -eq 1 ] || fail "usage: deploy.sh SERVICE" 64
 service=$1
 join=${JOIN_SECONDS:-60}
@@ -431,6 +395,8 @@ drain=${DRAIN_SECONDS:-30}
 case $join$drain in
   *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
 esac
+verify=${VERIFY_TRAFFIC:-yes}
+case $verify in yes | no) ;; *) fail "VERIFY_TRAFFIC must be yes or no" 64 ;; esac
 
 newline='
 '
@@ -464,6 +430,14 @@ fi
 no_pull="--pull never"
 refuse_if_compose_would_stop_anything
 warn_about_skipped_jobs
+working_caller=
+if needs_verification $old; then
+  ask_aws
+  case $verdict in
+    unverified) say "warning: this deployment may continue even if the new replicas get no traffic: $reason" ;;
+    failing) say "warning: this deployment may be rolled back, because the health in AWS is unknown: $reason" ;;
+  esac
+fi
 
 # The labels of an empty volume record how many replicas the service had, and which. The record applies while one of
 # them runs, so it does not outlive docker compose down.
@@ -497,6 +471,7 @@ docker compose rm --force "$service"
 # This list also has the containers of docker compose run, which are left alone.
 before=$(docker compose ps --all --quiet "$service")
 marked=
+failed=
 # The new replicas start only after their files have been compared. Until then, an orphan may be a service of a missing file.
 scale_up env COMPOSE_REMOVE_ORPHANS=false COMPOSE_IGNORE_ORPHANS=true docker compose up --no-start
 if [ -n "$new" ]; then
@@ -520,7 +495,7 @@ for container in $old; do docker exec "$container" rm -f "$probe" >/dev/null 2>&
 require_new_replicas
 pause "$join"
 require_new_replicas
-await_traffic
+if needs_verification $new; then await_traffic; fi
 
 # etcd-presence withdraws a replica when it turns unhealthy. The replica keeps serving the requests that still arrive.
 # A replica that crashes loses its marker, so the marker is set in every round. A replica that is down needs none.

@@ -8,6 +8,7 @@ import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -75,6 +76,25 @@ class ComposeDeployTest {
         assertThat(run.err()).contains("share /dev/shm");
         assertThat(all()).isEqualTo(old).isEqualTo(healthy());
         assertThat(folder.resolve("shm")).isEmptyDirectory();
+    }
+
+    @Test
+    void aFailedReplicaLeavesItsHealthCheckAndAPrivateLog() throws IOException {
+        shop.override(FAST);
+        shop.compose("up", "-d");
+        await().until(() -> healthy().size() == 1);
+        shop.override(FAST + ", command: 'sh -c \"echo secret >&2; sleep 600\"', logging: {driver: json-file}");
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(1);
+        assertThat(run.err())
+                .containsOnlyOnce("Connection refused")
+                .contains("(exit code 1)")
+                .doesNotContain("secret");
+        Path log = Path.of(run.err().replaceFirst("(?s).*new replica is in (\\S+).*", "$1"));
+        assertThat(log).hasContent("secret");
+        assertThat(Files.getPosixFilePermissions(log)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test

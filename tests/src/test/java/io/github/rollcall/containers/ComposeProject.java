@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
@@ -32,7 +33,13 @@ final class ComposeProject {
         // deploy.sh must not find an lbmanager unit of this machine.
         Files.createSymbolicLink(
                 Files.createDirectories(folder.resolve("bin")).resolve("systemctl"), Path.of("/bin/false"));
+        status("exit 0");
         override("");
+    }
+
+    /** Sets the shell commands that deploy.sh runs as etcd-presence. */
+    void status(String commands) throws IOException {
+        Programs.write(folder.resolve("bin/etcd-presence"), "#!/bin/sh\n" + commands + "\n");
     }
 
     /** Skips the test if Compose is missing, and fails it on a CI server. */
@@ -84,14 +91,9 @@ final class ComposeProject {
         return run.out().strip();
     }
 
-    /** Returns the messages of deploy.sh, except the one that every host without the lbmanager unit gets. */
+    /** Returns the messages of deploy.sh. */
     static List<String> messages(ToolRunner.Run run) {
-        return run.err()
-                .lines()
-                .filter(line -> line.startsWith("deploy.sh: "))
-                .filter(line ->
-                        !line.endsWith("not verified: that needs root, and an active lbmanager unit on this host"))
-                .toList();
+        return run.err().lines().filter(line -> line.startsWith("deploy.sh: ")).toList();
     }
 
     /** Returns examples/compose/deploy.sh for this project. */

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.lbmanager.internal.replica.StatusTable;
-import io.github.rollcall.process.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,10 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when deploy.sh removes the old replicas. The host is i-1. An old replica has port 32001, and a new one has 32100. */
+/** Tests how deploy.sh acts on the exit codes of etcd-presence, which {@code ReplacementRule} explains. */
 @Tag(Tier.SLOW)
 class DeployTrafficTest {
-    private static final String API = "alb/us-east-1/api";
     private static final String UNIT =
             """
             ExecStart={ path=/opt/lbmanager ; argv[]=/opt/lbmanager --ha $ROLLCALL_OPTIONS ; ignore_errors=no ; pid=7 }
@@ -41,45 +37,22 @@ class DeployTrafficTest {
     @BeforeEach
     void createHost() throws IOException {
         DeployInterruptionTest.fill(world);
-        for (String command : List.of("date", "hostname", "systemctl", "systemd-run")) {
+        for (String command : List.of("date", "etcd-presence", "systemctl", "systemd-run")) {
             Files.createSymbolicLink(
                     world.resolve(command), ToolRunner.root().resolve("tests/src/test/resources/compose/host"));
         }
         Files.writeString(world.resolve("polls"), "0\n");
-        Files.writeString(world.resolve("unit"), UNIT);
-        Files.writeString(
-                world.resolve("words"),
-                "/opt/lbmanager\n--ha\n--config-path\n/a b\n--policy\nowned\n--key=/k\n--accept-reset\n");
     }
 
-    /**
-     * Prepares a deployment. Each response is an exit code, followed by {@code failed} or by members. A member is in service, unless
-     * another health follows {@code =}. An exit code alone prints no table.
-     */
-    private ToolRunner deploy(String responses) throws IOException {
-        int poll = 0;
-        for (String response : responses.split("; ", -1)) {
-            List<String> words = List.of(response.split(" ", -1));
-            String failure = words.contains("failed") ? "AWS failed" : "";
-            List<Status.Member> members = new ArrayList<>();
-            for (String word : words.subList(failure.isEmpty() ? 1 : 2, words.size())) {
-                String[] parts = (word + "=in service").split("=", -1);
-                members.add(new Status.Member(parts[0], true, true, Status.Level.OK, parts[1], ""));
-            }
-            StatusTable table = new StatusTable(List.of(
-                    new Status.Subject(API, Status.Level.OK, "multiple", members, failure, null),
-                    new Status.Subject(API + "2", Status.Level.ERROR, "multiple", List.of(), "AWS failed", null)));
-            Files.writeString(
-                    world.resolve("status" + poll++), words.get(0) + "\n" + (words.size() > 1 ? table.text() : ""));
-        }
-        return DeployInterruptionTest.deploy(world).env("LABEL", label(API + "/multiple"));
+    /** Prepares a deployment with the exit codes for each caller. Without codes for lbmanager, the host has no such unit. */
+    private ToolRunner deploy(String asLbmanager, String asDeployer) throws IOException {
+        Files.writeString(world.resolve("unit"), asLbmanager.isEmpty() ? "" : UNIT + "MainPID=self\n");
+        Files.writeString(world.resolve("as-lbmanager"), asLbmanager + "\n");
+        Files.writeString(world.resolve("as-deployer"), asDeployer + "\n");
+        return DeployInterruptionTest.deploy(world).env("LABEL", "rollcall.80.announce=\"alb/us-east-1/api/multiple\"");
     }
 
-    private static String label(String targets) {
-        return "rollcall.80.announce=\"" + targets + "\"";
-    }
-
-    private void assertResult(ToolRunner deployment, String result, int polls) throws IOException {
+    private String assertResult(ToolRunner deployment, String result, int polls) throws IOException {
         ToolRunner.Run run = deployment.run();
         boolean isRolledBack = result.equals("rolled back");
 
@@ -93,65 +66,97 @@ class DeployTrafficTest {
         assertThat(world.resolve("polls")).hasContent("" + polls);
         assertThat(world.resolve("volume")).doesNotExist();
         assertThat(world.resolve("outages")).doesNotExist();
+        return run.err();
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             textBlock =
                     """
-            a slow NLB,             0 i-1:32001; 69 failed; 0 i-1:32100,     deployed,    3
-            members by address,     0 10.0.0.7:32001; 0 [fd00::7]:32100,     deployed,    2
-            another group is gone,  78 i-1:32001; 78 failed; 78 i-1:32100,   deployed,    3
-            AWS is down,            69 failed,                               rolled back, 3
-            etcd is down,           69,                                      rolled back, 3
-            no health,              75 i-1:32001= i-1:32100=,                rolled back, 3
-            a stalled registration, 0 i-1:32001 i-1:32100=initial i-2:32100, rolled back, 3
-            a repair,               0 i-1:32001=unused i-2:32001,            unverified,  1
-            no permission,          77 failed,                               unverified,  1
+            a slow NLB,                     '',       14 14 13 0, deployed,    4
+            a broken release,               '',       14,         rolled back, 4
+            server errors,                  '',       13,         rolled back, 4
+            the route is lost,              '',       14 12,      rolled back, 4
+            the access is lost,             '',       14 11,      rolled back, 4
+            AWS responds only once,         '',       12 14 12,   rolled back, 4
+            a repair,                       '',       10,         unverified,  2
+            no command,                     '',       127,        unverified,  2
+            an older command,               '',       64,         unverified,  2
+            no access,                      '',       11,         unverified,  2
+            no route,                       '',       12,         unverified,  2
+            one of two groups is denied,    '',       15 15 11,   unverified,  3
+            no root,                        1,        14,         rolled back, 5
+            only the unit has access,       14 0,     11,         deployed,    2
+            the unit has no route,          12,       12,         rolled back, 4
+            root has another account,       14 69 14, 10,         rolled back, 4
+            an older command beside a unit, 64,       64,         unverified,  4
             """)
-    void theOldReplicasStayUntilANewOneIsInService(String scene, String responses, String result, int polls)
-            throws IOException {
-        assertResult(deploy(responses), result, polls);
+    void theOldReplicasStayUntilANewOneIsInService(
+            String scene, String asLbmanager, String asDeployer, String result, int polls) throws IOException {
+        assertResult(deploy(asLbmanager, asDeployer), result, polls);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "'', deployed, 0",
-        "elb/us-east-1/web/multiple route53/us-east-1/Z1/example.com/multiple, deployed, 0",
-        "'alb/us-east-1/api/multiple,/lbManager/alb/us-east-1/api2/multiple/ip', rolled back, 3"
-    })
-    void everyTargetWithNewMembersCounts(String targets, String result, int polls) throws IOException {
-        assertResult(deploy("69 i-1:32100").env("LABEL", label(targets)), result, polls);
+    @ParameterizedTest
+    @CsvSource({"LABEL, ''", "LABEL, rollcall.announce=elb/us-east-1/web/multiple", "VERIFY_TRAFFIC, no"})
+    void withNothingToVerifyItDoesNotAsk(String variable, String value) throws IOException {
+        assertResult(deploy("", "14").env(variable, value), "deployed", 0);
     }
 
     @Test
-    void aReplicaWithoutAPublishedPortIsFoundByItsAddress() throws IOException {
-        assertResult(deploy("0 10.9.0.100:80").env("NO_PORTS", "yes"), "deployed", 1);
+    void itWarnsBeforeTheFirstChangeAndIgnoresTheDeployersProfile() throws IOException {
+        assertThat(assertResult(deploy("", "11").env("AWS_PROFILE", "own"), "unverified", 2))
+                .contains("reason 11 with c001 c002; the instance's role needs");
+        assertThat(Files.readAllLines(world.resolve("asked")))
+                .startsWith("profile=", "--status", "--replaces", "c001,c002");
     }
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({"no systemd", "no root", "inactive", "activating"})
-    void withoutAMeansToAskItDeploysAndSaysSo(String scene) throws IOException {
-        switch (scene) {
-            case "no systemd" -> Files.delete(world.resolve("unit"));
-            case "no root" -> Files.delete(world.resolve("words"));
-            default -> Files.writeString(world.resolve("unit"), UNIT.replace("=active", "=" + scene));
-        }
+    @Test
+    void aRollbackNamesTheReasonAndTheVariable() throws IOException {
+        assertThat(assertResult(deploy("", "14"), "rolled back", 4))
+                .containsPattern("5 more minutes: reason 14 .*VERIFY_TRAFFIC=no")
+                .containsOnlyOnce("health check of c100");
+    }
 
-        assertResult(deploy("69"), "unverified", 0);
+    @ParameterizedTest
+    @CsvSource({"=active, =activating", "path=/opt/lbmanager, path=/usr/bin/docker"})
+    void aUnitThatDoesNotRunLbmanagerItselfIsNotUsed(String usual, String actual) throws IOException {
+        ToolRunner deployment = deploy("12", "12");
+        Files.writeString(world.resolve("unit"), UNIT.replace(usual, actual));
+
+        assertResult(deployment, "unverified", 2);
     }
 
     @Test
     void itAsksWithTheSettingsOfTheUnit() throws IOException {
-        assertResult(deploy("0 i-1:32100"), "deployed", 1);
+        ToolRunner deployment = deploy("0", "11");
+        Process lbmanager =
+                new ProcessBuilder("sh", "-c", "read line", "-config-path", "/prod", "--profile", "lb", "--ha").start();
+        try {
+            Files.writeString(world.resolve("unit"), UNIT + "MainPID=" + lbmanager.pid() + "\n");
+            assertResult(deployment, "deployed", 2);
+        } finally {
+            lbmanager.destroy();
+        }
 
         assertThat(Files.readAllLines(world.resolve("asked")))
                 .containsSequence(
                         "--property=Environment=A=1 \"B=$(touch evaluated) *\"",
                         "--property=EnvironmentFile=-/etc/default/lbmanager",
-                        "--property=EnvironmentFile=-/etc/our settings",
-                        "--")
-                .endsWith("/opt/lbmanager", "status", "--config-path", "/a b", "--key=/k");
+                        "--property=EnvironmentFile=-/etc/our settings")
+                .endsWith("com.docker.compose.service=api", "--profile", "lb");
+    }
+
+    @Test
+    void helpAndAMistypedVariableDoNotCallDocker() throws IOException {
+        ToolRunner.Run help = ToolRunner.command(ToolRunner.root() + "/examples/compose/deploy.sh", "--help")
+                .env("PATH", world + ":/usr/bin:/bin")
+                .env("WORLD", world.toString())
+                .run();
+
+        assertThat(help.exit()).isZero();
+        assertThat(help.out()).contains("JOIN_SECONDS", "DRAIN_SECONDS", "VERIFY_TRAFFIC");
+        assertThat(deploy("", "0").env("VERIFY_TRAFFIC", "off").run().exit()).isEqualTo(64);
+        assertThat(world.resolve("count")).hasContent("0");
     }
 
     @Test
@@ -159,7 +164,7 @@ class DeployTrafficTest {
         Files.writeString(world.resolve("c001"), "crashing\n");
         Files.writeString(world.resolve("c002"), "marked\n");
 
-        assertThat(deploy("69 failed").run().exit()).isEqualTo(75);
+        assertThat(deploy("", "13").run().exit()).isEqualTo(75);
         assertThat(DeployInterruptionTest.containers(world).values())
                 .containsExactly("crashing", "marked", "healthy", "healthy");
     }
