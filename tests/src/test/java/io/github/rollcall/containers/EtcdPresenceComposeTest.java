@@ -11,6 +11,7 @@ import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,11 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
                         .args("--endpoint-url", group.url().toString(), "--config-path", path)
                         .start())
                 .says("lbmanager: ready");
+        shop.status("AWS_ENDPOINT_URL=%s exec '%s' --instance-id i-1 \"$@\""
+                .formatted(
+                        group.url(),
+                        String.join(
+                                "' '", ToolRunner.withoutJbang("EtcdPresence").words())));
         shop.compose("up", "-d", "--scale", "api=2");
         await().until(() -> group.targets().size() == 2);
         Traffic traffic = closed(new Traffic(daemon, group));
@@ -77,8 +83,10 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
     }
 
     @Test
-    void noRequestFailsDuringAOneOffContainerAndADeployment() throws IOException {
+    @Tag("servers")
+    void noRequestFailsDuringAOneOffContainerAndADeploymentToARangeOfPorts() throws IOException {
         ComposeProject shop = project("shop");
+        shop.override("ports: !override ['80']");
         Run run = presence();
         Traffic traffic = serving(shop);
 
@@ -88,16 +96,39 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
         assertThat(etcd().all("/skydns/com/example/" + own + "/api/")).hasSize(2);
 
         ComposeProject.buildImage(daemon, folder, "second");
+        shop.override("ports: !override ['20000-20099:80']");
         ToolRunner.Run deployment = deploy(shop);
         int count = traffic.responses().size();
         await().until(() -> traffic.responses().size() > count + 4);
 
         assertThat(deployment.exit()).as("%s", deployment).isZero();
+        assertThat(ComposeProject.messages(deployment)).noneMatch(message -> message.contains("warning"));
+        assertThat(etcd().all(path + "/").keySet()).hasSize(2).allMatch(key -> key.matches(".*:200\\d\\d"));
         assertThat(traffic.responses()).doesNotContain(Traffic.FAILED).endsWith("second", "second", "second");
         assertThat(daemon.docker("ps", "-a", "--format", "{{.Names}}", "--filter", "label=com.docker.compose.project")
                         .lines())
                 .containsExactlyInAnyOrder("shop-api-3", "shop-api-4", "migration");
         assertThat(run.err()).doesNotContain("warning", "error");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aRangeIsReusedAndAFullRangeKeepsTheOldReplicas() throws IOException {
+        ComposeProject shop = project("shop");
+        shop.override("ports: !override ['20000-20002:80']");
+        presence();
+        Traffic traffic = serving(shop);
+
+        assertThat(deploy(shop).err()).contains("could not be started", "the old replicas still serve");
+
+        shop.override("ports: !override ['20000-20003:80']");
+        for (String release : List.of("second", "third")) {
+            ComposeProject.buildImage(daemon, folder, release);
+            ToolRunner.Run deployment = deploy(shop);
+            assertThat(deployment.exit()).as("%s", deployment).isZero();
+            await().until(() -> traffic.responses().contains(release));
+        }
+        assertThat(traffic.responses()).doesNotContain(Traffic.FAILED);
     }
 
     @Test
