@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "  etcd-presence --all --check",
-            "  etcd-presence --all --status",
+            "  etcd-presence --container web --status",
             "  etcd-presence --all --announce --dns svc.example.com",
             "  docker run -d -p 20000-20099:80 --label rollcall.announce=alb/us-east-1/api/multiple IMAGE"
         })

@@ -223,7 +223,7 @@ final class Console implements AutoCloseable {
     private static boolean isDaemon(List<String> words) {
         return switch (words.get(0)) {
             case "lbmanager", "etcd-presence" ->
-                words.size() == 1 || words.get(1).startsWith("-");
+                words.size() == 1 || (words.get(1).startsWith("-") && !words.contains("--status"));
             case "elb-presence" -> !words.contains("--status");
             default -> false;
         };
