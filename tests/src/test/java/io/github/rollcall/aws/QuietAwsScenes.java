@@ -293,7 +293,7 @@ final class QuietAwsScenes {
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .serviceConfiguration(c -> c.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .httpClient(new BulkHttpClient(
-                        url -> ClientFactory.connection(url, TIMEOUT, proxies),
+                        url -> ClientFactory.connection(url, TIMEOUT, TIMEOUT, proxies),
                         new HeapLimit(heapMebibytes << 20),
                         stallLimit))
                 .overrideConfiguration(

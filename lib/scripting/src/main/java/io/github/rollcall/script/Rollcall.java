@@ -285,9 +285,10 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Returns a new synchronous client of the AWS SDK, as in {@code rc.client(Ec2Client.builder())}. The credentials, endpoints,
-     * proxy, timeouts and retries of this entry point replace those of the builder, and its override configuration. The client throws
-     * the SDK's own exceptions, and is closed with this entry point. It uses this entry point's region unless the builder has one.
+     * Returns a new synchronous client of the AWS SDK, as in {@code rc.client(Ec2Client.builder())}. This entry point fills in
+     * the region, credentials, endpoint and proxy only if the builder lacks them. The same applies to an explicit {@code --aws-timeout}
+     * or {@code --aws-retries}. Without these options, the SDK's read timeout and retries apply. The client throws the SDK's own
+     * exceptions, and is closed with this entry point.
      */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
         return clients.separate().create(clients.aws(), builder);

@@ -1,5 +1,6 @@
 package io.github.rollcall.aws;
 
+import io.github.rollcall.aws.internal.BuilderSettings;
 import io.github.rollcall.aws.internal.ClientDetails;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
@@ -76,6 +77,7 @@ public final class AwsClients extends ClientDetails {
     }
 
     private final Settings settings;
+    private final ChosenLimits chosen;
     private final InstanceMetadataClient metadata;
     private final AwsEnvironment environment;
     private final BotoFiles boto;
@@ -92,11 +94,22 @@ public final class AwsClients extends ClientDetails {
      * @param environment the variables; if they select no identity, the credentials of the process apply
      */
     public AwsClients(Settings settings, InstanceMetadataClient metadata, Map<String, String> environment) {
-        this(settings, metadata, AwsEnvironment.withProcessDefaults(environment), BotoFiles.NONE);
+        this(
+                settings,
+                ChosenLimits.TIMEOUT_AND_RETRIES,
+                metadata,
+                AwsEnvironment.withProcessDefaults(environment),
+                BotoFiles.NONE);
     }
 
-    AwsClients(Settings settings, InstanceMetadataClient metadata, AwsEnvironment environment, BotoFiles boto) {
+    AwsClients(
+            Settings settings,
+            ChosenLimits chosen,
+            InstanceMetadataClient metadata,
+            AwsEnvironment environment,
+            BotoFiles boto) {
         this.settings = settings;
+        this.chosen = chosen;
         this.metadata = metadata;
         this.environment = environment;
         this.boto = boto;
@@ -126,7 +139,7 @@ public final class AwsClients extends ClientDetails {
         @SuppressWarnings("unchecked") // The entry for a builder's class was built by a builder of that class.
         C client = (C) made.computeIfAbsent(
                 builder.getClass().getName() + " " + region,
-                key -> AwsErrors.configuring(() -> create(builder, region, List.of(new AnswerCheck()), guards)));
+                key -> AwsErrors.configuring(() -> create(builder, region, guards)));
         return client;
     }
 
@@ -192,20 +205,28 @@ public final class AwsClients extends ClientDetails {
     }
 
     private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C create(
-            B builder, String region, List<AnswerCheck> checks, ExecutionInterceptor... guards) {
-        // The SDK may use the metadata service for settings of its own. It must not fall back to IMDSv1.
-        System.setProperty(SdkSystemSetting.AWS_EC2_METADATA_V1_DISABLED.property(), "true");
+            B builder, String region, ExecutionInterceptor... guards) {
         ClientFactory factory = factory();
+        List<ExecutionInterceptor> interceptors = new ArrayList<>(List.of(new AnswerCheck(), observer()));
+        interceptors.addAll(List.of(guards));
+        return factory.create(builder, region, credentialsFor(builder, region, factory), interceptors);
+    }
+
+    private CallObserver observer() {
+        return new CallObserver(calls, credentials::origin, Optional.of(credentials));
+    }
+
+    private AwsCredentialsProvider credentialsFor(
+            AwsClientBuilder<?, ?> builder, String region, ClientFactory factory) {
         boolean isGlobal = ClientFactory.service(builder).equals("Route53");
         // STS is called in the region of the call, which must be up anyway. A global service has no such region.
         Supplier<String> stsRegion = () -> isGlobal ? homeRegion(region) : region;
-        List<ExecutionInterceptor> interceptors = new ArrayList<>(checks);
-        interceptors.add(new CallObserver(calls, credentials::origin, Optional.of(credentials)));
-        interceptors.addAll(List.of(guards));
-        return factory.create(builder, region, () -> resolveCredentials(factory, stsRegion), interceptors);
+        return () -> resolveCredentials(factory, stsRegion);
     }
 
     private ClientFactory factory() {
+        // The SDK may use the metadata service for settings of its own. It must not fall back to IMDSv1.
+        System.setProperty(SdkSystemSetting.AWS_EC2_METADATA_V1_DISABLED.property(), "true");
         configuration().overrideSdkVariables();
         // Selecting the source reports an incomplete profile before any call is made.
         selectedSource();
@@ -301,10 +322,21 @@ public final class AwsClients extends ClientDetails {
     /** @hidden */
     @Override
     protected <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C separateClient(
-            B builder, Optional<String> region) {
-        // AnswerCheck knows only the operations of the tools. It would reject other valid responses, and repeat their
-        // requests.
-        return AwsErrors.configuring(() -> create(builder, region.orElseGet(this::region), List.of()));
+            B builder, Optional<String> ownRegion) {
+        return AwsErrors.configuring(() -> {
+            BuilderSettings own = new BuilderSettings(builder);
+            String region = ownRegion.orElseGet(this::region);
+            ClientFactory factory = factory();
+            CallObserver observer;
+            if (own.hasCredentials()) {
+                observer = new CallObserver(calls, () -> "the client's builder", Optional.empty());
+            } else {
+                builder.credentialsProvider(credentialsFor(builder, region, factory));
+                observer = observer();
+            }
+            // AnswerCheck knows only the operations of the tools, so it would reject other valid responses.
+            return factory.complete(builder, own, region, chosen, observer);
+        });
     }
 
     /** @hidden */

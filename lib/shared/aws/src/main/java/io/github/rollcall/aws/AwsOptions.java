@@ -46,6 +46,8 @@ public sealed class AwsOptions extends OptionGroup {
     }
 
     private static final int MOST_RETRIES = 100;
+    private static final int DEFAULT_RETRIES = 2;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     static {
         // The JDK reads this setting at its first connection, which may be one to the metadata service.
@@ -58,8 +60,8 @@ public sealed class AwsOptions extends OptionGroup {
     private String profile = "";
     private @Nullable String region;
     private @Nullable URI endpoint;
-    private Duration timeout = Duration.ofSeconds(5);
-    private int retries = 2;
+    private Duration timeout = DEFAULT_TIMEOUT;
+    private int retries = DEFAULT_RETRIES;
     private Function<AwsEnvironment, BotoFiles> botoFiles = environment -> BotoFiles.NONE;
 
     @Option(
@@ -139,8 +141,18 @@ public sealed class AwsOptions extends OptionGroup {
                     isGiven("--aws-retries")
                             ? retries
                             : boto.retries(MOST_RETRIES).orElse(retries));
-            return new AwsClients(settings, metadata, environment, boto);
+            return new AwsClients(settings, chosenIn(settings), metadata, environment, boto);
         });
+    }
+
+    /** A value from a boto file or from a tool's own defaults also counts as chosen. */
+    private ChosenLimits chosenIn(AwsClients.Settings settings) {
+        if (isGiven("--aws-timeout") || !settings.attemptTimeout().equals(DEFAULT_TIMEOUT)) {
+            return ChosenLimits.TIMEOUT_AND_RETRIES;
+        }
+        return isGiven("--aws-retries") || settings.retries() != DEFAULT_RETRIES
+                ? ChosenLimits.RETRIES
+                : ChosenLimits.NONE;
     }
 
     private Map<String, String> variablesWithProfile() {

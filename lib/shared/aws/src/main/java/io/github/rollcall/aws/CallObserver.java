@@ -28,7 +28,7 @@ final class CallObserver implements ExecutionInterceptor {
     /**
      * Creates an observer for one client.
      *
-     * @param cache the cache that supplies the client's credentials, or empty for a client that obtains credentials
+     * @param cache the cache that supplies the client's credentials, or empty if they have another source
      */
     CallObserver(ConcurrentMap<String, LongAdder> calls, Supplier<String> origin, Optional<CredentialCache> cache) {
         this.calls = calls;

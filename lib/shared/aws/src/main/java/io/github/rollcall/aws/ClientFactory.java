@@ -1,5 +1,6 @@
 package io.github.rollcall.aws;
 
+import io.github.rollcall.aws.internal.BuilderSettings;
 import io.github.rollcall.aws.internal.credentials.AwsConfiguration;
 import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.AwsFiles;
@@ -21,12 +22,15 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpConfigurationOption;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /** Builds SDK clients with the configured endpoint, proxy, timeout and retries. Instances are immutable. */
 @NullMarked
@@ -99,27 +103,78 @@ final class ClientFactory {
         AttemptTimers.SHARED.prestartCoreThread();
         return AwsErrors.configuring(() -> SdkProfileGuard.build(() -> {
             checkProxy(service(builder), region, endpoint);
-            endpoint.ifPresent(builder::endpointOverride);
-            if (configuration.usesFips()) {
-                builder.fipsEnabled(true);
-            }
-            if (configuration.usesDualStack()
-                    || (endpoint.isEmpty() && configuration.needsDualStack(service(builder), region))) {
-                builder.dualstackEnabled(true);
-            }
+            setEndpoint(builder, region, endpoint);
             builder.region(Region.of(region)).credentialsProvider(credentials).overrideConfiguration(c -> {
                 c.apiCallAttemptTimeout(settings.attemptTimeout().plus(OWN_WORK))
                         .scheduledExecutorService(AttemptTimers.SHARED)
                         .defaultProfileFile(configuration.sdkProfile())
                         .defaultProfileName("default")
                         .retryStrategy(retryStrategy());
-                if (endpoint.isPresent() && endpoint.get().getRawPath().length() > 1) {
-                    c.addExecutionInterceptor(new EndpointPath(endpoint.get().getRawPath()));
-                }
+                endpoint.flatMap(EndpointPath::of).ifPresent(c::addExecutionInterceptor);
                 interceptors.forEach(c::addExecutionInterceptor);
             });
             return connected(builder, settings.attemptTimeout(), proxies);
         }));
+    }
+
+    /** Builds a script's own client, with these settings in place of those that its builder lacks. The caller sets the credentials. */
+    <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C complete(
+            B builder, BuilderSettings own, String region, ChosenLimits chosen, ExecutionInterceptor observer) {
+        AttemptTimers.SHARED.prestartCoreThread();
+        Optional<URI> endpoint = own.endpoint().or(() -> endpoint(service(builder), region));
+        if (own.endpoint().isEmpty()) {
+            setEndpoint(builder, region, endpoint);
+            own.fips().ifPresent(builder::fipsEnabled);
+            own.dualStack().ifPresent(builder::dualstackEnabled);
+        }
+        if (!own.hasHttpClient()) {
+            checkProxy(service(builder), region, endpoint);
+            builder.httpClientBuilder(
+                    ofService -> httpClient(settings.attemptTimeout(), readTimeout(chosen, ofService), proxies));
+        }
+        ClientOverrideConfiguration.Builder overrides = completeOverrides(own, chosen);
+        endpoint.flatMap(EndpointPath::of).ifPresent(overrides::addExecutionInterceptor);
+        overrides.addExecutionInterceptor(observer);
+        builder.region(Region.of(region)).overrideConfiguration(overrides.build());
+        return SdkProfileGuard.build(builder::build);
+    }
+
+    private Duration readTimeout(ChosenLimits chosen, AttributeMap ofService) {
+        return chosen == ChosenLimits.TIMEOUT_AND_RETRIES
+                ? settings.attemptTimeout()
+                : ofService
+                        .merge(SdkHttpConfigurationOption.GLOBAL_HTTP_DEFAULTS)
+                        .get(SdkHttpConfigurationOption.READ_TIMEOUT);
+    }
+
+    private ClientOverrideConfiguration.Builder completeOverrides(BuilderSettings own, ChosenLimits chosen) {
+        ClientOverrideConfiguration.Builder overrides = own.overrides().toBuilder();
+        if (chosen == ChosenLimits.TIMEOUT_AND_RETRIES
+                && own.overrides().apiCallAttemptTimeout().isEmpty()
+                && !own.hasHttpClient()) {
+            overrides.apiCallAttemptTimeout(settings.attemptTimeout().plus(OWN_WORK));
+        }
+        if (chosen != ChosenLimits.NONE && !own.hasRetries()) {
+            overrides.retryStrategy(retryStrategy());
+        }
+        if (own.overrides().scheduledExecutorService().isEmpty()) {
+            overrides.scheduledExecutorService(AttemptTimers.SHARED);
+        }
+        if (!own.hasProfile()) {
+            overrides.defaultProfileFile(configuration.sdkProfile()).defaultProfileName("default");
+        }
+        return overrides;
+    }
+
+    private void setEndpoint(AwsClientBuilder<?, ?> builder, String region, Optional<URI> endpoint) {
+        endpoint.ifPresent(builder::endpointOverride);
+        if (configuration.usesFips()) {
+            builder.fipsEnabled(true);
+        }
+        if (configuration.usesDualStack()
+                || (endpoint.isEmpty() && configuration.needsDualStack(service(builder), region))) {
+            builder.dualstackEnabled(true);
+        }
     }
 
     /** Reports an unsupported proxy before the first call, if this client would use it. */
@@ -134,6 +189,12 @@ final class ClientFactory {
 
     /** Restores the path of a custom endpoint, which the SDK drops for services that use the query protocol. */
     private record EndpointPath(String path) implements ExecutionInterceptor {
+        static Optional<EndpointPath> of(URI endpoint) {
+            return Optional.of(endpoint.getRawPath())
+                    .filter(path -> path.length() > 1)
+                    .map(EndpointPath::new);
+        }
+
         @Override
         public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
             SdkHttpRequest request = context.httpRequest();
@@ -169,19 +230,21 @@ final class ClientFactory {
 
     private static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C connected(
             B builder, Duration timeout, ProxyVariables proxies) {
-        Duration stallLimit = timeout.compareTo(STALL_LIMIT) > 0 ? timeout : STALL_LIMIT;
-        // The SDK's default sets up TLS even for http URLs, and interprets NO_PROXY differently from the AWS CLI.
-        return builder.httpClient(
-                        new BulkHttpClient(url -> connection(url, timeout, proxies), HeapLimit.OWN, stallLimit))
-                .build();
+        return builder.httpClient(httpClient(timeout, timeout, proxies)).build();
     }
 
-    static HttpURLConnection connection(URI url, Duration timeout, ProxyVariables proxies) {
+    private static BulkHttpClient httpClient(Duration connectTimeout, Duration timeout, ProxyVariables proxies) {
+        Duration stallLimit = timeout.compareTo(STALL_LIMIT) > 0 ? timeout : STALL_LIMIT;
+        // The SDK's default sets up TLS even for http URLs, and interprets NO_PROXY differently from the AWS CLI.
+        return new BulkHttpClient(url -> connection(url, connectTimeout, timeout, proxies), HeapLimit.OWN, stallLimit);
+    }
+
+    static HttpURLConnection connection(URI url, Duration connectTimeout, Duration timeout, ProxyVariables proxies) {
         try {
             HttpURLConnection connection = proxies.open(url);
             TlsSockets.useFor(connection);
             int millis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
-            connection.setConnectTimeout(millis);
+            connection.setConnectTimeout((int) Math.min(connectTimeout.toMillis(), Integer.MAX_VALUE));
             connection.setReadTimeout(isMultipartUpload(url) ? Math.max(millis, MULTIPART_READ_MILLIS) : millis);
             return connection;
         } catch (IOException e) {
