@@ -249,6 +249,47 @@ class ScriptRegistrationsTest {
         assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, 16", "0, 9, 21", "100, 0, 130"})
+    void aMemberReturnsEarlyIfItsPartnerLeavesToo(int leavesAt, int lag, int backBy) {
+        api.with("i-3", "i-4").override("i-3", "zonal_shift_active").failHealthChecks("i-4");
+        world.simulation.sleep(TIMEOUT);
+        aws.lag(Duration.ofSeconds(lag));
+        world.simulation.after(Duration.ofSeconds(leavesAt).plusMillis(500), () -> api.deregister(SECOND));
+
+        assertEnds(patch("i-1"), 75, "no other member is healthy during the drain", "were put back");
+
+        assertThat(aws.calls("RegisterTargets").get(0).time()).isLessThan(TIMEOUT.plusSeconds(backBy));
+        assertThat(seen).isEmpty();
+        assertThat(api.state("i-1")).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void aPartnerThatRecoversDuringTheDrainDoesNotAbortIt() {
+        world.simulation.after(Duration.ofSeconds(1), () -> api.failHealthChecks("i-2"));
+        world.simulation.after(Duration.ofMinutes(3), () -> api.passHealthChecks("i-2"));
+
+        assertEnds(patch("i-1"), 0);
+    }
+
+    @Test
+    void aPartnerThatIsBrieflyMissingTwiceDoesNotAbortTheDrain() {
+        for (int start : List.of(3, 18)) {
+            world.simulation.after(Duration.ofSeconds(start), () -> api.deregister(SECOND));
+            world.simulation.after(Duration.ofSeconds(start + 9), () -> api.register(SECOND));
+        }
+
+        assertEnds(patch("i-1"), 0);
+    }
+
+    @Test
+    void throttledReadsDoNotAbortTheDrain() {
+        world.simulation.after(
+                Duration.ofSeconds(1), () -> aws.throttle("DescribeTargetHealth", Duration.ofMinutes(3)));
+
+        assertEnds(patch("i-1"), 0);
+    }
+
     @Test
     void aRegistrationDuringTheBlockIsAWarning() {
         assertEnds(

@@ -48,4 +48,25 @@ class LastMemberRuleTest {
         assertThat(LastMemberRule.judge(listed, Set.of(OTHER), Set.of(LEAVING), Set.of()))
                 .isEqualTo(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "IN_SERVICE, DRAINING, true",
+        "IN_SERVICE, ABSENT, true",
+        "IN_SERVICE, UNUSED, true",
+        "IN_SERVICE, OUT_OF_SERVICE, false",
+        "IN_SERVICE, UNKNOWN, false",
+        "IN_SERVICE, INITIAL, false",
+        "OUT_OF_SERVICE, OUT_OF_SERVICE, true",
+        "OUT_OF_SERVICE, IN_SERVICE, false"
+    })
+    void aPartnerThatCanRecoverHasNotLeft(State before, State now, boolean expected) {
+        MemberHealth own = new MemberHealth(LEAVING, State.IN_SERVICE, "", "");
+
+        assertThat(LastMemberRule.havePartnersLeft(
+                        List.of(own, new MemberHealth(OTHER, before, "", "")),
+                        List.of(own, new MemberHealth(OTHER, now, "", "")),
+                        Set.of(LEAVING)))
+                .isEqualTo(expected);
+    }
 }

@@ -4,6 +4,7 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.MemberListing;
+import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.script.internal.traffic.LastMemberRule.Verdict;
 import io.github.rollcall.tool.ExitCode;
@@ -53,10 +54,18 @@ final class LastMemberGuard {
             return members(targets);
         }
 
+        Set<Member> shifted() {
+            return hadTraffic ? listing.shifted() : Set.of();
+        }
+
+        View readAgain() {
+            return new View(targets, MemberListing.read(place().balancer()), List.of(), hadTraffic);
+        }
+
         Verdict verdict() {
             return LastMemberRule.judge(
                     listing.members(),
-                    hadTraffic ? listing.shifted() : Set.of(),
+                    shifted(),
                     leaving(),
                     away.stream().map(Deregistration::member).collect(Collectors.toSet()));
         }
@@ -70,6 +79,12 @@ final class LastMemberGuard {
                     ExitCode.TEMPORARY,
                     place().name() + ": " + names() + " is the last healthy member, so it was not taken out" + others()
                             + "; " + remedy);
+        }
+
+        RollcallException uncovered(String when) {
+            return new RollcallException(
+                    ExitCode.TEMPORARY,
+                    place().name() + ": no other member is healthy " + when + " the drain of " + names() + others());
         }
 
         String names() {
@@ -213,17 +228,32 @@ final class LastMemberGuard {
         }
     }
 
-    /** Fails if the other members have stopped serving during the drain, for example because of a script on another host. */
+    /** Returns a loop for the drain that fails if the other members leave too, for example because of a script on another host. */
+    PollLoop watchingPartners() {
+        List<PartnerWatch.Check> checks = covered.stream()
+                .<PartnerWatch.Check>map(before -> () -> checkPartners(before))
+                .toList();
+        return new ScriptClock(clock.time(), new PartnerWatch(clock, checks)::pause).polls();
+    }
+
+    private static Optional<RollcallException> checkPartners(View before) {
+        View now = before.readAgain();
+        // A member whose zone was already shifted has never been a partner.
+        List<MemberHealth> reachable = now.listing.members().stream()
+                .filter(one -> !before.shifted().contains(one.member())
+                        || !now.shifted().contains(one.member()))
+                .toList();
+        return LastMemberRule.havePartnersLeft(before.listing.members(), reachable, now.leaving())
+                ? Optional.of(now.uncovered("during"))
+                : Optional.empty();
+    }
+
+    /** Fails if the other members have stopped serving during the drain, for any reason. */
     void confirm(Retry retry) {
         for (View before : covered) {
-            MemberListing listing =
-                    retry.get(() -> MemberListing.read(before.place().balancer()));
-            View view = new View(before.targets, listing, List.of(), before.hadTraffic);
+            View view = retry.get(before::readAgain);
             if (view.verdict() != Verdict.COVERED) {
-                throw new RollcallException(
-                        ExitCode.TEMPORARY,
-                        view.place().name() + ": no other member is healthy after the drain of " + view.names()
-                                + view.others());
+                throw view.uncovered("after");
             }
         }
     }

@@ -6,6 +6,7 @@ import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.MemberListing;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Decides whether a load balancer keeps a healthy member if some members leave. It is a pure function. */
@@ -32,6 +33,22 @@ final class LastMemberRule {
                 .anyMatch(one -> one.state() == State.IN_SERVICE
                         && leaving.contains(one.member())
                         && !listing.shifted().contains(one.member()));
+    }
+
+    /**
+     * Returns true if every other member that was in service before the drain has been deregistered or stopped, and no member
+     * replaces them. A partner that only fails its health checks has not left, because it can recover before the drain ends.
+     */
+    static boolean havePartnersLeft(List<MemberHealth> before, List<MemberHealth> now, Set<Member> leaving) {
+        Set<Member> partners = before.stream()
+                .filter(one -> one.state() == State.IN_SERVICE)
+                .map(MemberHealth::member)
+                .collect(Collectors.toSet());
+        return now.stream().filter(one -> !leaving.contains(one.member())).noneMatch(one -> switch (one.state()) {
+            case IN_SERVICE, INITIAL -> true;
+            case OUT_OF_SERVICE, UNKNOWN -> partners.contains(one.member());
+            case DRAINING, ABSENT, UNUSED -> false;
+        });
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.github.rollcall.script.internal.traffic;
 
+import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.script.internal.traffic.ChangedMember.Origin;
 import io.github.rollcall.tool.ExitCode;
@@ -41,7 +42,7 @@ final class RegistrationChange {
             current.forEach(ChangedMember::warnIfItCannotReturn);
             current.forEach(this::warnIfHeld);
             begin(current);
-            drain(current);
+            drain(current, clock.polls());
         });
     }
 
@@ -142,10 +143,10 @@ final class RegistrationChange {
         update(targets, record -> record.deregisteredAt(clock.time().instant()));
     }
 
-    private void drain(List<ChangedMember> targets) {
+    private void drain(List<ChangedMember> targets, PollLoop polls) {
         List<ChangedMember> deregistered = traffic.deregister(targets);
         record(targets);
-        update(traffic.awaitDrained(deregistered), Deregistration::drained);
+        update(traffic.awaitDrained(deregistered, polls), Deregistration::drained);
         traffic.throwFailures();
         if (targets.size() > 1) {
             // The first drain may have ended minutes before the last.
@@ -159,7 +160,7 @@ final class RegistrationChange {
         try {
             exit.interruptOnExit();
             throwIfInterrupted();
-            drain(targets);
+            drain(targets, guard.watchingPartners());
             guard.confirm(traffic.retry());
             exit.reportOnExit();
             throwIfInterrupted();

@@ -4,6 +4,7 @@ import io.github.rollcall.aws.AwsErrors;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.HealthSource;
+import io.github.rollcall.loadbalancer.internal.PollLoop;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.loadbalancer.internal.TrafficWatch;
@@ -138,9 +139,9 @@ final class Traffic {
         return terminations.contains(target.deregistration().owner().id());
     }
 
-    List<ChangedMember> awaitDrained(List<ChangedMember> targets) {
+    List<ChangedMember> awaitDrained(List<ChangedMember> targets, PollLoop polls) {
         Map<ChangedMember, TrafficState> reached =
-                await(targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
+                await(polls, targets, Cause.DEREGISTRATION, "drained", state -> state == TrafficState.DRAINED, timeout);
         reached.keySet().forEach(one -> one.log().info("drained", "member", one.member()));
         return List.copyOf(reached.keySet());
     }
@@ -218,6 +219,16 @@ final class Traffic {
 
     private Map<ChangedMember, TrafficState> await(
             List<ChangedMember> targets, Cause cause, String goal, Predicate<TrafficState> isWanted, Duration limit) {
+        return await(clock.polls(), targets, cause, goal, isWanted, limit);
+    }
+
+    private Map<ChangedMember, TrafficState> await(
+            PollLoop polls,
+            List<ChangedMember> targets,
+            Cause cause,
+            String goal,
+            Predicate<TrafficState> isWanted,
+            Duration limit) {
         List<TrafficWatch> watches = targets.stream()
                 .map(one -> new TrafficWatch(
                         cause == Cause.REGISTRATION ? new Returning(one) : new Leaving(one),
@@ -226,7 +237,7 @@ final class Traffic {
                         one.log(),
                         clock.time()::nanoTime))
                 .toList();
-        List<WaitResult> results = clock.polls().until(isWanted, watches, limit);
+        List<WaitResult> results = polls.until(isWanted, watches, limit);
         Map<ChangedMember, TrafficState> reached = new LinkedHashMap<>();
         for (int i = 0; i < targets.size(); i++) {
             ChangedMember one = targets.get(i);
