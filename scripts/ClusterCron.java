@@ -85,8 +85,11 @@ class ClusterCron extends Tool {
     @Option(names = "--explain", description = "Print the nodes, their health and the master. Run nothing.")
     private boolean explain;
 
+    @Option(names = "--json", description = "With --explain or --check, print JSON instead of a table.")
+    private boolean json;
+
     @Mixin
-    private CheckOptions.WithJson checking;
+    private CheckOptions checking;
 
     @Mixin
     private IdentityOptions identity;
@@ -128,6 +131,7 @@ class ClusterCron extends Tool {
     public Integer call() {
         AwsClients clients = aws.withBotoFiles().clients(identity.metadata());
         JobStorage storage = store.storage(() -> etcd.connect(Duration.ofSeconds(2)), () -> clients);
+        check(!json || explain || checking.isRequested(), "--json requires --check or --explain");
         if (checking.isRequested()) {
             return new CronCheck(job, storage, identity, etcd)
                     .withCache(caching)
@@ -146,7 +150,10 @@ class ClusterCron extends Tool {
         if (syslog) {
             Log.toSyslog("clustercron");
         }
-        return explain ? service.explain(System.out) : service.run();
+        if (explain) {
+            return json ? service.explainAsJson(System.out) : service.explain(System.out);
+        }
+        return service.run();
     }
 
     /** The subcommands have their own root, so that the start of a job does not pay for them. */

@@ -6,6 +6,7 @@ import static io.github.rollcall.harness.AwsProxy.instanceHealth;
 import static io.github.rollcall.harness.AwsProxy.targetHealth;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
@@ -228,6 +229,31 @@ class ClusterCronTest extends ClusterCronScene {
 
         assertThat(run.exit()).isEqualTo(75);
         assertThat(run.out()).contains(first + "  unknown");
+
+        Run json = on(first, "--explain", "--json", "elb", web).run();
+        assertThat(json.exit()).isEqualTo(75);
+        assertThat(json.out()).contains("\"master\": null", "\"health\": \"unknown\"");
+    }
+
+    @Test
+    void explainPrintsJsonWithTheSameExitCodes() {
+        String web = classic();
+        aws.answer("DescribeInstanceHealth", ALWAYS, instanceHealth(first, "InService", "N/A", "N/A"));
+        String expected =
+                """
+                {"master": "%1$s", "self": "%1$s", "rule": "the first in alphabetic order",
+                 "members": [{"name": "%1$s", "health": "in service", "why": "InService"}]}
+                """
+                        .formatted(first);
+
+        Run master = on(first, "--explain", "--json", "elb", web, "false").run();
+        Run stranger = on("i-0123", "--explain", "--json", "elb", web).run();
+
+        assertThat(master.exit()).isZero();
+        assertThat(JsonParser.parseString(master.out())).isEqualTo(JsonParser.parseString(expected));
+        assertThat(stranger.exit()).isEqualTo(1);
+        assertThat(stranger.out()).contains("\"self\": null");
+        assertThat(on(first, "--json", "elb", web, "true").run().exit()).isEqualTo(64);
     }
 
     private static String member(String id, int port, String state) {

@@ -24,7 +24,6 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
-import io.github.rollcall.tool.TextTable;
 import io.github.rollcall.tool.internal.ShellText;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.PrintStream;
@@ -33,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -327,29 +327,24 @@ public final class ClusterCronService {
      * @throws RollcallException if the master cannot be determined
      */
     public int explain(PrintStream out) {
+        return explain(out, ElectionReport::text);
+    }
+
+    /** Does the same as {@link #explain(PrintStream)}, but prints one JSON object. */
+    public int explainAsJson(PrintStream out) {
+        return explain(out, ElectionReport::json);
+    }
+
+    private int explain(PrintStream out, Function<MasterElection, String> format) {
         warnAboutSlot();
         ElectionResult result = elector.elect(identity.get(), Duration.ZERO);
         if (result instanceof Unavailable unavailable) {
             throw unavailable.failure();
         }
         MasterElection election = electionOf(result).orElseThrow();
-        TextTable table = new TextTable("MEMBER", "STATE", "AWS SAYS", "CHOSEN", "THIS");
-        for (MemberHealth health : election.members()) {
-            String id = health.member().id();
-            table.row(
-                    health.member().toString(),
-                    health.state().words(),
-                    health.words(),
-                    id.equals(election.master()) ? "master" : "",
-                    id.equals(election.self()) ? "this instance" : "");
-        }
-        out.print(table);
+        out.print(format.apply(election));
         if (result instanceof InDoubt doubt) {
             throw doubt.failure();
-        }
-        out.println(election.summary());
-        if (election.self() == null) {
-            out.println("this instance is not a member");
         }
         return election.isMaster() ? ExitCode.OK : options.skipExitCode;
     }

@@ -137,7 +137,7 @@ public final class JobReport {
     }
 
     /** Gson leaves DEL, the C1 controls and the bidirectional controls unescaped, and terminals act on them. */
-    private static String printed(JsonObject value) {
+    public static String printed(JsonObject value) {
         StringBuilder text = new StringBuilder();
         new GsonBuilder()
                 .serializeNulls()
