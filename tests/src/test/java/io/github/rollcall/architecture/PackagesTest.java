@@ -249,6 +249,9 @@ class PackagesTest {
                 .resideOutsideOfPackage(ROOT + "tool..")
                 .and()
                 .haveNameNotMatching(".*Options(\\$.*)?")
+                .and()
+                // This class also describes tools of earlier releases, so it cannot be in their core module.
+                .doNotHaveSimpleName("CommandDescriber")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("picocli..")
