@@ -19,6 +19,44 @@
     state: link
   notify: Restart the unit
 
+# The loops do not use "item", because a playbook can include this role in a loop of its own.
+# The tool works without these links, so the next three tasks never fail the play.
+- name: Look for an existing manual page and bash completion
+  ansible.builtin.stat:
+    path: "/usr/local/share/{{ rollcall_path }}"
+  loop:
+    - "man/man1/{{ rollcall_tool }}.1"
+    - "bash-completion/completions/{{ rollcall_tool }}"
+  loop_control:
+    loop_var: rollcall_path
+  register: rollcall_shared
+  ignore_errors: true
+
+# The module "file" would also change the mode of an existing folder.
+- name: Create the folders of the manual page and the completion
+  ansible.builtin.command:
+    cmd: "install -d /usr/local/share/{{ rollcall_path }}"
+    creates: "/usr/local/share/{{ rollcall_path }}"
+  loop: [man/man1, bash-completion/completions]
+  loop_control:
+    loop_var: rollcall_path
+  ignore_errors: true
+
+- name: Link the manual page and the completion, unless the host has its own
+  ansible.builtin.file:
+    src: "{{ rollcall_home }}/share/{{ rollcall_found.rollcall_path }}"
+    dest: "/usr/local/share/{{ rollcall_found.rollcall_path }}"
+    state: link
+    follow: false
+  loop: "{{ rollcall_shared.results }}"
+  loop_control:
+    loop_var: rollcall_found
+    label: "{{ rollcall_found.rollcall_path }}"
+  when:
+    - rollcall_found.stat is defined
+    - not rollcall_found.stat.exists or rollcall_found.stat.lnk_target | default('') is match('/opt/' ~ rollcall_tool ~ '-[0-9][^/]*/share/')
+  ignore_errors: true
+
 - name: Write the options
   ansible.builtin.copy:
     content: "{{ rollcall_options }}"

@@ -28,6 +28,9 @@ class ReleaseInstallerTest {
     /** The address is as long as a real one, because it counts towards the size of the user data. */
     private static final String CATALOG = "https://raw.example.org/an-organisation-with-a-long-name/rollcall/catalog";
 
+    private static final String MANUAL = "share/man/man1/tool.1";
+    private static final String COMPLETION = "share/bash-completion/completions/tool";
+
     @TempDir
     private Path folder;
 
@@ -40,6 +43,10 @@ class ReleaseInstallerTest {
         for (String architecture : List.of("amd64", "arm64")) {
             Path bin = Files.createDirectories(folder.resolve(architecture + "/tool-" + VERSION + "/bin"));
             Programs.write(bin.resolve("tool"), "#!/bin/sh\necho " + architecture + "\n");
+            for (String file : List.of(MANUAL, COMPLETION)) {
+                Files.createDirectories(bin.resolveSibling(file).getParent());
+                Files.writeString(bin.resolveSibling(file), "of the bundle");
+            }
             GitScene.sh(
                     folder.resolve(architecture),
                     "tar -czf ../release/tool-%1$s-linux-%2$s.tar.gz tool-%1$s".formatted(VERSION, architecture));
@@ -80,6 +87,35 @@ class ReleaseInstallerTest {
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(GitScene.sh(folder, "usr/local/bin/tool")).isEqualTo(architecture);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, of the bundle",
+        "ln -s $PWD/opt/tool-0.1.0/" + MANUAL + " $page, of the bundle",
+        "echo mine >$page, mine",
+        "ln -s mine $page, mine"
+    })
+    void theManualPageIsLinkedUnlessTheUserHasOne(String before, String expected) throws IOException {
+        String page = "page=usr/local/" + MANUAL + "; ";
+        GitScene.sh(folder, page + "mkdir -p ${page%/*}; " + before);
+
+        Run run = install("x86_64", "tool");
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(GitScene.sh(folder, page + "cat $page 2>/dev/null || readlink $page"))
+                .isEqualTo(expected);
+        assertThat(folder.resolve("usr/local/" + COMPLETION)).hasContent("of the bundle");
+    }
+
+    @Test
+    void aLinkThatCannotBeCreatedIsOnlyAWarning() throws IOException {
+        GitScene.sh(folder, "mkdir -p usr/local; touch usr/local/share");
+
+        Run run = install("x86_64", "tool");
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        assertThat(run.err()).contains("warning: cannot link", "installed tool");
     }
 
     @Test

@@ -16,7 +16,7 @@ patience=${ROLLCALL_RETRY_SECONDS:-300}
 usage() {
   cat <<END
 Usage: sh install.sh [OPTION]... [TOOL]...
-Installs each TOOL in /opt, with its command, its systemd units and its exclusion from needrestart.
+Installs each TOOL in /opt, with its command, manual page, bash completion, systemd units and exclusion from needrestart.
 
   --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system.
   --start UNIT    Enable and start a unit. A unit that is already running is restarted.
@@ -58,6 +58,17 @@ place() {
   mv -f "$2.new" "$2"
 }
 
+# Links a file of the tool's folder "share" into /usr/local/share. Only a link to a version of the same tool is replaced.
+link_shared() {
+  shared=/usr/local/share/$2
+  [ -f "$home/share/$2" ] || return 0
+  case $(readlink "$shared") in
+    /opt/"$1"-[0-9]*/share/"$2") ;;
+    *) if [ -e "$shared" ] || [ -L "$shared" ]; then return 0; fi ;;
+  esac
+  { mkdir -p "${shared%/*}" && ln -sfn "$home/share/$2" "$shared"; } || say "warning: cannot link $shared; $1 works without it"
+}
+
 install_tool() {
   home=/opt/$1-$version staging=/opt/.$1.new link=/usr/local/bin/$1 digest=$(digest_of "$1")
   [ ! -e "$link" ] || grep -q 'Rollcall command' "$link" || fail 78 "$link exists and was not installed by Rollcall; move it"
@@ -92,6 +103,8 @@ install_tool() {
   for file in "$home"/etc/needrestart/conf.d/*; do
     [ ! -f "$file" ] || place "$file" "/etc/needrestart/conf.d/${file##*/}"
   done
+  link_shared "$1" "man/man1/$1.1"
+  link_shared "$1" "bash-completion/completions/$1"
   say "installed $1 $version"
 }
 

@@ -134,6 +134,7 @@ class OtherMethodsBootTest extends WebScene {
         String serving = mainPid("nginx");
 
         guest.sh(play + "; test -s " + EXCLUSION);
+        guest.sh("cd /usr/local/share; head -1 man/man1/elb-presence.1 bash-completion/completions/elb-presence");
 
         awaitInService();
         assertThat(mainPid("nginx"))
