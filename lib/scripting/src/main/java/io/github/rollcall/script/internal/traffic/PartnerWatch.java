@@ -36,7 +36,8 @@ final class PartnerWatch {
     PartnerWatch(ScriptClock clock, List<Check> checks) {
         this.clock = clock;
         this.checks = checks;
-        polling = Polling.ofReads(clock.time()::random);
+        // Without jitter, the time until a member returns has a fixed bound.
+        polling = Polling.ofReads(() -> 0.5);
         nextPoll = after(SHORTEST_INTERVAL);
     }
 
