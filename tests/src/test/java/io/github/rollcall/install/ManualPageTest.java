@@ -49,6 +49,7 @@ class ManualPageTest {
         assertThat(complete("clustercron jobs --prom")).containsExactly("--prometheus");
         assertThat(complete("clustercron --expl")).containsExactly("--explain");
         assertThat(complete("clustercron as")).containsExactly("asg");
+        assertThat(folder.resolve("completion")).content().doesNotContain("+o default");
     }
 
     @Test

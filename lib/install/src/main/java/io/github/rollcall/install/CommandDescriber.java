@@ -25,7 +25,9 @@ final class CommandDescriber {
     public static void main(String... args) throws Exception {
         Class<?> main = Class.forName(args[1]);
         CommandLine root = withAllSubcommands(main);
-        Files.writeString(Path.of(args[2]), AutoComplete.bash(args[0], root));
+        // picocli turns off the completion of file names, which users need for the command that a tool runs.
+        String completion = AutoComplete.bash(args[0], root).replace("compopt +o default", "compopt -o default");
+        Files.writeString(Path.of(args[2]), completion);
         for (CommandLine.Help visible : root.getHelp().subcommands().values()) {
             if (CommandLine.defaultFactory().create(main) instanceof Tool tool) {
                 String name = visible.commandSpec().name();
