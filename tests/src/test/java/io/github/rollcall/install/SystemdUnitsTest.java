@@ -115,9 +115,10 @@ class SystemdUnitsTest {
     void bothUnitsThatWriteKeysHandThemOverAlike(String setting) throws IOException {
         assertThat(UnitFile.shipped("lbmanager-announce@.service").words(setting).stream()
                         .map(word -> word.replaceFirst(
-                                        "systemctl is-active --quiet \"%i.service\" \\|\\| return; +", "")
+                                        "systemctl is-active --quiet \"\\$service\" \\|\\| return; +", "")
                                 .replace("%i.service", "docker.service")
-                                .replace("45", "90")))
+                                .replace("-p PartOf=\"$service\" ", "")
+                                .replace("--ttl 15", "--ttl 60")))
                 .endsWith(
                         UnitFile.shipped("etcd-presence.service").words(setting).toArray(String[]::new));
         assertThat(UnitFile.shipped("etcd-presence.service").words(setting)).isNotEmpty();

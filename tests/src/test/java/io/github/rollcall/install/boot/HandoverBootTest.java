@@ -16,6 +16,7 @@ class HandoverBootTest extends BootScene {
     private static final String UNIT = "lbmanager-announce@app";
     private static final String KEYS = "/lbManager/elb/";
     private static final String MARK = "/run/rollcall-handover-" + UNIT + ".service";
+    private static final String LET_THE_KEYS_EXPIRE = "touch " + MARK;
 
     /** The file /run/hold delays the start. A failure of the unit creates /run/failed. */
     private static final String DROP_IN =
@@ -46,8 +47,10 @@ class HandoverBootTest extends BootScene {
         guest.eventually("the deletion is reported", () -> watcher.deleted().size() == 1);
         assertThat(journal()).containsOnlyOnce("lingering");
 
+        aStopCommandOfADropInFindsTheProcessRunning();
         aNoticeDuringTheHandoverWithdrawsTheKey();
         aStopDuringTheHandoverWaitsForTheLease();
+        afterAFailedStartTheServiceOutlivesTheOldKey();
     }
 
     private void aNoticeDuringTheHandoverWithdrawsTheKey() {
@@ -59,20 +62,43 @@ class HandoverBootTest extends BootScene {
 
         guest.eventually("the member has left", () -> journal().contains("out of service"));
         assertThat(etcd.all(KEYS)).isEmpty();
-        assertThat(journal()).containsSubsequence("lingering", "lingering");
+        assertThat(journal()).containsSubsequence("lingering", "lingering", "lingering");
     }
 
     private void aStopDuringTheHandoverWaitsForTheLease() {
         guest.awaitActive(UNIT);
         beginHandover();
 
-        guest.sh("touch " + MARK + "; systemctl --no-block stop app");
+        guest.sh("systemctl --no-block stop " + UNIT);
 
         guest.eventually("the unit waits", () -> journal().contains("the restart was interrupted"));
+        assertThat(guest.run("systemctl is-active " + UNIT).out()).isEqualTo("deactivating\n");
+        guest.sh(LET_THE_KEYS_EXPIRE + "; systemctl stop " + UNIT + "; rm /run/hold; systemctl start " + UNIT);
+    }
+
+    private void afterAFailedStartTheServiceOutlivesTheOldKey() {
+        guest.sh("echo OPTIONS=--wiat >> /etc/default/lbmanager-announce-app");
+        assertThat(guest.run("systemctl restart " + UNIT).exit()).isNotZero();
+        assertThat(Long.parseLong(
+                        guest.sh("echo $(($(stat -c '%Y - %Z' " + MARK + ")))").strip()))
+                .as("the seconds of --ttl and --linger, and the margin")
+                .isBetween(1802L, 1804L);
+
+        guest.sh("systemctl --no-block stop app");
+
+        guest.eventually("the stop is delayed", () -> guest.sh("systemctl list-units --state deactivating")
+                .contains("Drain of the old keys"));
         assertThat(guest.sh("systemctl is-active app")).isEqualTo("active\n");
-        // The wait counts from the time of the file.
-        guest.sh("touch -d -1hour " + MARK + "; systemctl stop app");
-        assertThat(guest.sh("ls /run")).doesNotContain("rollcall-handover");
+        guest.sh(LET_THE_KEYS_EXPIRE + "; systemctl stop app");
+    }
+
+    private void aStopCommandOfADropInFindsTheProcessRunning() {
+        String dropIn = "/etc/systemd/system/" + UNIT + ".service.d/own.conf";
+        guest.sh("printf '[Service]\\nExecStop=/bin/sh -c \"kill -0 $MAINPID\"\\n' > " + dropIn);
+
+        guest.sh("systemctl daemon-reload; systemctl restart " + UNIT + "; rm " + dropIn + "; systemctl daemon-reload");
+
+        assertThat(journal()).contains("a drop-in has added ExecStop=").doesNotContain("Failed");
     }
 
     private void beginHandover() {
