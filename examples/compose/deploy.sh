@@ -138,13 +138,20 @@ unit_property() {
   systemctl show --property "$1" lbmanager.service 2>/dev/null | sed -n "s/^$1=\(.\)/\1/p"
 }
 
+# Sets callers and unit_options. They are kept once AWS has responded, because somebody can restart or stop lbmanager during the deployment.
+find_callers() {
+  callers=as_deployer
+  case $(unit_property ActiveState):$(unit_property ExecStart) in active:*"/lbmanager ; argv"*) ;; *) return 0 ;; esac
+  callers="as_lbmanager as_deployer"
+  # Without these options of the unit, the command would use another account or route.
+  unit_options=$(tr '\0' ' ' 2>/dev/null <"/proc/$(unit_property MainPID)/cmdline" |
+    grep -oE ' --(profile|region|endpoint-url|aws-timeout|instance-id)[ =][^ ]+') || true
+}
+
 # Runs etcd-presence with the lbmanager unit's access to AWS, which needs root. Only systemd can read the unit's files.
 as_lbmanager() (
-  case $(unit_property ActiveState):$(unit_property ExecStart) in active:*"/lbmanager ; argv"*) ;; *) exit 1 ;; esac
   set -f
-  # Without these options of the unit, the command would use another account or route.
-  options=$(tr '\0' ' ' <"/proc/$(unit_property MainPID)/cmdline" | grep -oE ' --(profile|region|endpoint-url|aws-timeout|instance-id)[ =][^ ]+') || true
-  set -- "$@" $options
+  set -- "$@" $unit_options
   names=Environment
   [ "$(unit_property DynamicUser)" = yes ] || names="$names User Group SupplementaryGroups"
   properties=$(
@@ -166,7 +173,8 @@ as_deployer() {
 # After AWS has responded to one caller, only that caller is used, and each of its failures is an outage.
 ask_aws() {
   program=$(PATH=$PATH:/usr/local/bin && command -v etcd-presence) || program=etcd-presence
-  for caller in ${working_caller:-as_lbmanager as_deployer}; do
+  [ -n "$working_caller" ] || find_callers
+  for caller in ${working_caller:-$callers}; do
     code=0
     reason=$($caller timeout 120 "$program" --status --replaces "$(echo $old | tr ' ' ,)" --all --label com.docker.compose.oneoff=False \
       --label "com.docker.compose.project=$project" --label "com.docker.compose.service=$service" 2>&1 </dev/null 9<&-) || code=$?

@@ -168,4 +168,11 @@ class DeployTrafficTest {
         assertThat(DeployInterruptionTest.containers(world).values())
                 .containsExactly("crashing", "marked", "healthy", "healthy");
     }
+
+    @Test
+    void aStopOfTheLocalLbmanagerDoesNotRollBackAGoodRelease() throws IOException {
+        Files.writeString(world.resolve("later-unit"), UNIT.replace("=active", "=inactive") + "MainPID=0\n");
+
+        assertResult(deploy("14 0", "11"), "deployed", 2);
+    }
 }
