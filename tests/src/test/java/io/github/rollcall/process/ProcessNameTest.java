@@ -9,16 +9,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProcessNameTest {
     @ParameterizedTest
     @CsvSource({
-        "elb-presence, SYSTEMD_EXEC_PID, 42, true",
-        "lbmanager, NOTIFY_SOCKET, /run/systemd/notify, true",
-        "etcd-presence, SYSTEMD_EXEC_PID, 42, true",
-        "etcd-aws-cluster, SYSTEMD_EXEC_PID, 42, true",
-        "elb-presence, SYSTEMD_EXEC_PID, 41, false",
-        "elb-presence, INVOCATION_ID, a1, false",
-        "elb-presence, NOTIFY_SOCKET, '', false",
-        "own-daemon, SYSTEMD_EXEC_PID, 42, false"
+        "elb-presence, SYSTEMD_EXEC_PID, 42, elb-presence",
+        "lbmanager, NOTIFY_SOCKET, /run/systemd/notify, lbmanager",
+        "etcd-presence, SYSTEMD_EXEC_PID, 42, EtcdPresence",
+        "etcd-aws-cluster, SYSTEMD_EXEC_PID, 42, EtcdAwsCluster",
+        "elb-presence, SYSTEMD_EXEC_PID, 41, java",
+        "elb-presence, INVOCATION_ID, a1, java",
+        "elb-presence, NOTIFY_SOCKET, '', java",
+        "own-daemon, SYSTEMD_EXEC_PID, 42, java"
     })
-    void onlyOurDaemonsUnderSystemdAreRenamed(String tool, String variable, String value, boolean expected) {
-        assertThat(ProcessName.applies(tool, Map.of(variable, value), 42)).isEqualTo(expected);
+    void onlyOurDaemonsUnderSystemdAreRenamed(String tool, String variable, String value, String expected) {
+        assertThat(ProcessName.of(tool, Map.of(variable, value), 42).orElse("java"))
+                .isEqualTo(expected);
     }
 }

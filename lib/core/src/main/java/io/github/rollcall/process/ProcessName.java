@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,25 +15,30 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ProcessName {
-    private static final Set<String> DAEMONS = Set.of("elb-presence", "lbmanager", "etcd-presence", "etcd-aws-cluster");
+    /** Two tools take the names of their scripts, so that {@code pkill etcd} and {@code pgrep etcd} still find only etcd. */
+    private static final Map<String, String> NAMES = Map.of(
+            "elb-presence", "elb-presence",
+            "lbmanager", "lbmanager",
+            "etcd-presence", "EtcdPresence",
+            "etcd-aws-cluster", "EtcdAwsCluster");
 
     private ProcessName() {}
 
-    /** Renames this process if it is a daemon of Rollcall that systemd has started. Linux keeps the first 15 characters. */
+    /** Renames this process if it is a daemon of Rollcall that systemd has started. */
     static void takeFrom(String tool) {
-        if (applies(tool, System.getenv(), ProcessHandle.current().pid())) {
+        of(tool, System.getenv(), ProcessHandle.current().pid()).ifPresent(name -> {
             try {
-                Files.writeString(Path.of("/proc/self/comm"), tool);
+                Files.writeString(Path.of("/proc/self/comm"), name);
             } catch (IOException e) {
                 Log.of(tool).debug("cannot set the name of the process: " + RollcallException.reason(e));
             }
-        }
+        });
     }
 
     /** {@code INVOCATION_ID} is not used, because the children of cron, init scripts and other supervisors can inherit it. */
-    static boolean applies(String tool, Map<String, String> environment, long pid) {
+    static Optional<String> of(String tool, Map<String, String> environment, long pid) {
         boolean isUnderSystemd = String.valueOf(pid).equals(environment.get("SYSTEMD_EXEC_PID"))
                 || !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty();
-        return isUnderSystemd && DAEMONS.contains(tool);
+        return isUnderSystemd ? Optional.ofNullable(NAMES.get(tool)) : Optional.empty();
     }
 }
