@@ -22,8 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -139,5 +141,22 @@ class OwnClientTest {
         }
         assertThat(requests.get(0).getFirst("Authorization")).contains("AKIASCRIPT");
         assertThat(requests.get(1).getFirst("Authorization")).contains("AKIASECOND");
+    }
+
+    @Test
+    void theDefaultChainOfTheSdkDoesNotReplaceTheIdentityOfTheScript() {
+        // The chain finds this key before it would ask the metadata service.
+        ProfileFile other = ProfileFile.builder()
+                .type(ProfileFile.Type.CREDENTIALS)
+                .content("[default]\naws_access_key_id=OTHER\naws_secret_access_key=test\n")
+                .build();
+        builder.credentialsProvider(DefaultCredentialsProvider.builder()
+                .profileFile(other)
+                .profileName("default")
+                .build());
+
+        call();
+
+        assertThat(requests.get(0).getFirst("Authorization")).contains("Credential=AKIASCRIPT/");
     }
 }

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.client.config.AwsClientOption;
 import software.amazon.awssdk.core.ClientEndpointProvider;
 import software.amazon.awssdk.core.client.builder.SdkClientBuilder;
@@ -74,9 +75,16 @@ public final class BuilderSettings {
         return overrides;
     }
 
-    /** A profile counts as credentials, because the SDK obtains them from it. */
+    /**
+     * A profile counts as credentials, because the SDK obtains them from it. The SDK's default chain names no identity and would
+     * ignore the script's {@code --profile}, so it counts only together with an endpoint.
+     */
     public boolean hasCredentials() {
-        return get(AwsClientOption.CREDENTIALS_IDENTITY_PROVIDER).isPresent() || hasProfile();
+        return get(AwsClientOption.CREDENTIALS_IDENTITY_PROVIDER)
+                        .filter(provider -> !(provider instanceof DefaultCredentialsProvider)
+                                || endpoint().isPresent())
+                        .isPresent()
+                || hasProfile();
     }
 
     public boolean hasProfile() {
