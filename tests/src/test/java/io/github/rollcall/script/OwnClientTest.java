@@ -159,4 +159,14 @@ class OwnClientTest {
 
         assertThat(requests.get(0).getFirst("Authorization")).contains("Credential=AKIASCRIPT/");
     }
+
+    @Test
+    void theCredentialsOfTheScriptGoOnlyToItsOwnEndpoint() {
+        builder.endpointOverride(URI.create(url + "/of-the-builder"));
+        server.createContext("/of-the-builder", exchange -> exchange.close());
+
+        call();
+
+        assertThat(requests).hasSize(1);
+    }
 }

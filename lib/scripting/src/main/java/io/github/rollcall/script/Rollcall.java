@@ -289,6 +289,8 @@ public final class Rollcall implements AutoCloseable {
      * the region, credentials, endpoint and proxy only if the builder lacks them. The same applies to an explicit {@code --aws-timeout}
      * or {@code --aws-retries}. Without these options, the SDK's read timeout and retries apply. The client throws the SDK's own
      * exceptions, and is closed with this entry point.
+     *
+     * <p>This entry point's settings still replace an endpoint without credentials, and the SDK's default chain without an endpoint.
      */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
         return clients.separate().create(clients.aws(), builder);

@@ -121,8 +121,12 @@ final class ClientFactory {
     <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C complete(
             B builder, BuilderSettings own, String region, ChosenLimits chosen, ExecutionInterceptor observer) {
         AttemptTimers.SHARED.prestartCoreThread();
-        Optional<URI> endpoint = own.endpoint().or(() -> endpoint(service(builder), region));
-        if (own.endpoint().isEmpty()) {
+        // If the script has an endpoint, its credentials go to no other server.
+        Optional<URI> endpoint = own.endpoint()
+                .filter(url -> own.hasCredentials())
+                .or(() -> endpoint(service(builder), region))
+                .or(own::endpoint);
+        if (own.endpoint().isEmpty() || !endpoint.equals(own.endpoint())) {
             setEndpoint(builder, region, endpoint);
             own.fips().ifPresent(builder::fipsEnabled);
             own.dualStack().ifPresent(builder::dualstackEnabled);
