@@ -90,7 +90,7 @@ class CommandLineTest {
             lbmanager --concurrency 0                           | --concurrency is 0: expected at least 1
             lbmanager --aws-rate 0                              | --aws-rate is 0.0: expected a number greater than 0
             lbmanager --min-members -1                          | --min-members is -1: expected 0 or more
-            lbmanager plan --json                               | Unknown option: '--json'
+            lbmanager plan --wait                               | Unknown option: '--wait'
             lbmanager --wait                                    | Unknown option: '--wait'
             lbmanager status --once                             | Unknown option: '--once'
             """)

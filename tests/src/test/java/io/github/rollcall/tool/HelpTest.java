@@ -106,7 +106,8 @@ class HelpTest {
     void aToolsOwnOptionsAreNotListedWithAGroup() {
         String help = InProcess.script("EtcdPresence").args("--help").run().out();
 
-        assertThat(help.indexOf("--container")).isBetween(help.indexOf("\nOptions:"), help.indexOf("\netcd:"));
+        assertThat(help.indexOf("Publish this container"))
+                .isBetween(help.indexOf("\nOptions:"), help.indexOf("\netcd:"));
     }
 
     @Test

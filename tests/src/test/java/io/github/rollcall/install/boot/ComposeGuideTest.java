@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class ComposeGuideTest extends ComposeScene {
     @Test
     void anUnhealthyReplicaAndADeploymentLoseNoRequest() throws Exception {
+        open("compose.md", "api", ComposeScene::prepareImage);
         Guest host = bootHosts(1).get(0);
 
         setUp(guide, host);

@@ -38,7 +38,6 @@ abstract class ComposeScene extends UpgradeScene {
         assumeTrue(Files.isDirectory(COMPOSE), "no Compose: run tests/servers docker-compose");
         etcd = closedAfterwards(EtcdServer.start());
         vpc.expose(etcd.url(), 2379);
-        open("compose.md", "api", ComposeScene::prepareImage);
         release("lbmanager", "etcd-presence");
         List<Guest> hosts = fleet.resize(count).instances().stream()
                 .map(Fleet.Instance::guest)
@@ -48,7 +47,7 @@ abstract class ComposeScene extends UpgradeScene {
         return hosts;
     }
 
-    private static void prepareImage(Guest guest) throws IOException {
+    static void prepareImage(Guest guest) throws IOException {
         // Docker's default storage driver does not work on an overlay, and a firewall needs kernel modules.
         guest.write(
                         "/etc/docker/daemon.json",

@@ -17,6 +17,7 @@ class ContainerEventsBootTest extends ComposeScene {
 
     @Test
     void aContainerThatCanServeKeepsItsOwnTraffic() throws Exception {
+        open("compose.md", "api", ComposeScene::prepareImage);
         hosts = bootHosts(2);
         first = hosts.get(0);
         provideTheLastReleaseOnGitHub(publishTheLastRelease(List.of("lbmanager", "etcd-presence")));

@@ -24,6 +24,7 @@ class ContainerTrafficBench extends ComposeScene {
 
     @Test
     void measure() throws Throwable {
+        open("compose.md", "api", ComposeScene::prepareImage);
         hosts = bootHosts(2);
         List<String> fixed = fleet.instances().stream()
                 .map(instance -> instance.id() + ":8080")
