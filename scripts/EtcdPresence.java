@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:stopped by a signal, and all keys were deleted; --check found no failure; or --status read every target",
             "64:unknown option or malformed value",
-            "69:with --check or --status, Docker, etcd or AWS is unreachable",
+            "69:with --check or --status, a required service is unreachable",
             "70:internal error",
             "75:etcd did not confirm the deletion within --stop-timeout, so the keys expire; a hook was not completed; or --status was throttled",
             "77:etcd, Docker or the metadata service refused access at the start; with --check or --status, also AWS",
