@@ -42,6 +42,9 @@ class ReleaseRecorder {
         if (Files.exists(release.recorded().resolve("interfaces.txt"))) {
             return;
         }
+        assertThat(Servers.areNewest())
+                .as("record without -Drollcall.servers=newest, because an older etcd cannot restore a newer backup")
+                .isFalse();
         Path checkout = release.export(folder.resolve("checkout"));
         Interfaces interfaces = new Interfaces();
         Map<String, ToolRunner> tools = new TreeMap<>();
