@@ -47,10 +47,24 @@ class HandoverBootTest extends BootScene {
         guest.eventually("the deletion is reported", () -> watcher.deleted().size() == 1);
         assertThat(journal()).containsOnlyOnce("lingering");
 
+        aSecondRestartWhileJavaStartsIsNoFailure();
         aStopCommandOfADropInFindsTheProcessRunning();
         aNoticeDuringTheHandoverWithdrawsTheKey();
         aStopDuringTheHandoverWaitsForTheLease();
         afterAFailedStartTheServiceOutlivesTheOldKey();
+    }
+
+    /** A shell stands in for a JVM in which the tool has not yet installed its signal handlers. */
+    private void aSecondRestartWhileJavaStartsIsNoFailure() {
+        String slowStart = "trap \"exit 143\" TERM; [ ! -e /run/slow ] || while echo loading Java; do sleep 1; done";
+        guest.sh("sed -i '1a " + slowStart + "' /usr/local/bin/lbmanager; touch /run/slow");
+        guest.sh("systemctl --no-block restart " + UNIT);
+        guest.eventually("the next process is starting", () -> journal().contains("loading Java"));
+
+        guest.sh("rm /run/slow; systemctl restart " + UNIT);
+
+        assertThat(journal()).doesNotContain("Failed");
+        assertThat(watcher.deleted()).hasSize(1);
     }
 
     private void aNoticeDuringTheHandoverWithdrawsTheKey() {
