@@ -1,5 +1,6 @@
 package io.github.rollcall.elbpresence;
 
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.aws.SimulatedPresence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,11 @@ record ShippedUnit(Path root) {
 
     void reportFinalStop() {
         write("run/rollcall-stop-" + INVOCATION, "");
+    }
+
+    /** Does what the unit's {@code ExecStopPost=} does. */
+    void removeReports() {
+        Servers.delete(root.resolve("run"));
     }
 
     void write(String file, String text) {

@@ -128,9 +128,9 @@ class TurnCampaignTest {
         }
     }
 
-    /** A daemon needs up to 20 seconds to become ready while reads work, and an earlier restart takes no turns. */
+    /** A daemon needs up to 20 seconds to become ready. An earlier restart takes turns only after failed requests. */
     @ParameterizedTest
-    @CsvSource({"DOWN, 1", "CHANGES, 30", "STALLED, 30", "SLOW_AND_STALLED, 60"})
+    @CsvSource({"DOWN, 1", "CHANGES, 1", "STALLED, 30", "SLOW_AND_STALLED, 60"})
     void repeatedRestartsNeverEmptyATarget(String fault, int leastSeconds, @TempDir Path root) throws IOException {
         for (int seed = 0; seed < Tier.size(5, 50); seed++) {
             try (Simulation time = new Simulation(seed * 7919L + fault.hashCode())) {

@@ -3,7 +3,6 @@ package io.github.rollcall.elbpresence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.elbpresence.TurnRule.Reserve;
-import io.github.rollcall.elbpresence.WaitRule.AwsOutage;
 import io.github.rollcall.elbpresence.WaitRule.Capacity;
 import io.github.rollcall.elbpresence.WaitRule.Stay;
 import io.github.rollcall.elbpresence.WaitRule.Stop;
@@ -16,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WaitRuleTest {
     private static TargetState with(Capacity capacity) {
-        return new TargetState(capacity, AwsOutage.NONE);
+        return new TargetState(capacity, 0, 0);
     }
 
     @ParameterizedTest
@@ -37,7 +36,7 @@ class WaitRuleTest {
     @ParameterizedTest
     @CsvSource({"3, 3,", "4, 0, UNLESS_DEREGISTERED", "0, 4, UNLESS_DEREGISTERED"})
     void aRestartProceedsAfterFourFailuresInOneTarget(int reads, int changes, Stay expected) {
-        TargetState failing = new TargetState(Capacity.UNKNOWN, AwsOutage.of(reads, changes));
+        TargetState failing = new TargetState(Capacity.UNKNOWN, reads, changes);
         List<TargetState> targets = List.of(with(Capacity.ENOUGH_OTHERS), failing);
 
         assertThat(WaitRule.inAwsOutage(Stop.RESTART, targets)).isEqualTo(Optional.ofNullable(expected));

@@ -131,6 +131,9 @@ class SystemdUnitsTest {
                                 .replace("is_service_down", "false")
                                 .replace("%i.service", "%n")))
                 .endsWith(UnitFile.serverTakeTurns().words("ExecStop").toArray(String[]::new));
+        assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStartPre"))
+                .isNotEmpty()
+                .isEqualTo(UnitFile.serverTakeTurns().words("ExecStartPre"));
     }
 
     /** The server's own user can often change its variables, and a program that runs as root would obey LD_PRELOAD. */

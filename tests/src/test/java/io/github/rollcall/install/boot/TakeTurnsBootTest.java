@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the shipped units with {@code --take-turns} under systemd, behind a load balancer that forwards real requests. */
 @Order(1)
@@ -74,29 +76,38 @@ class TakeTurnsBootTest extends TurnScene {
     }
 
     /** Only the reads fail, so any deregistration would take effect. */
-    @Test
+    @ParameterizedTest
+    @CsvSource({WebScene.UNIT + ", nginx", SERVER_UNIT + ", " + SERVER_UNIT})
     @Tag(Tier.LONG)
-    void whileAwsFailsARestartStaysRegisteredAndAStopDeregisters() throws IOException {
-        Host host = boot("192.0.2.10", WebScene.UNIT, "nginx");
+    void whileAwsFailsARestartStaysRegisteredAndAStopDeregisters(String unit, String service) throws IOException {
+        Host host = boot("192.0.2.10", unit, service);
+        String restart = "systemctl --no-block restart " + service;
         aws.unavailable("DescribeTargetHealth", AwsProxy.ALWAYS);
 
-        assertThat(host.stopBy("systemctl restart nginx")).contains("no longer waits for its turn");
-        host.guest().eventually("the new daemon has failed to read", () -> host.guest()
-                .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(host.unit(), "InvocationID"))
-                .contains("server error"));
-        assertThat(host.show(host.unit(), "StatusText")).contains("not confirmed");
-        assertThat(host.stopBy("systemctl restart nginx")).contains("no longer waits for its turn");
-        host.guest().awaitActive(host.unit());
+        for (int round = 0; round < 2; round++) {
+            assertThat(host.stopBy(restart)).contains("no longer waits for its turn");
+            host.guest().eventually("the new daemon has failed to read", () -> host.guest()
+                    .sh("journalctl -o cat _SYSTEMD_INVOCATION_ID=" + host.show(unit, "InvocationID"))
+                    .contains("server error"));
+            assertThat(host.show(unit, "ActiveState"))
+                    .as("a roll must not continue with a release whose health is unknown")
+                    .isEqualTo("activating");
+        }
         assertThat(aws.calls("DeregisterTargets")).isZero();
         assertThat(status()).isEqualTo(200);
 
-        host.stopBy("systemctl stop nginx");
+        host.guest().sh(restart);
+        host.awaitWaiting();
+        assertThat(host.stopBy("systemctl stop " + service)).contains("no longer waiting");
         assertThat(balancer.registered()).isEmpty();
+        host.guest().eventually("the temporary unit has ended", () -> !host.guest()
+                .sh("systemctl list-units --all")
+                .contains("Watch for a restart"));
 
-        host.guest().sh("systemctl start nginx");
+        host.guest().sh("systemctl --no-block start " + service);
         host.guest().eventually("the host has registered without a read", () -> !balancer.registered()
                 .isEmpty());
-        assertThat(host.show(host.unit(), "ActiveState")).isEqualTo("activating");
+        assertThat(host.show(unit, "ActiveState")).isEqualTo("activating");
     }
 
     @Test

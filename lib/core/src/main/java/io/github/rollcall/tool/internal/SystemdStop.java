@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,6 +23,9 @@ public final class SystemdStop {
 
     /** This is shorter than a reload of systemd. */
     static final Duration REPEAT = Duration.ofMillis(50);
+
+    /** A unit that is still starting looks for its stop once per second. */
+    private static final Duration LATEST_MARK = Duration.ofSeconds(5);
 
     private final SystemdNotifier notifier;
     private final Optional<String> invocation;
@@ -48,6 +52,19 @@ public final class SystemdStop {
     /** Returns true if the unit has reported a restart, and no final stop has replaced it. */
     public boolean isRestart() {
         return has(RESTART_MARK) && !isFinal();
+    }
+
+    /**
+     * Waits a few seconds for a mark that follows the signal, and returns {@link #isRestart}.
+     *
+     * @param sleep returns false if the wait must end
+     */
+    public boolean awaitRestart(Predicate<Duration> sleep) {
+        long polls = LATEST_MARK.dividedBy(REPEAT);
+        while (polls > 0 && !isRestart() && !isFinal() && sleep.test(REPEAT)) {
+            polls--;
+        }
+        return isRestart();
     }
 
     private boolean has(String mark) {

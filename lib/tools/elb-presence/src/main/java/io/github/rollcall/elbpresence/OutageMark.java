@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tells the next process that a restart has kept the instance registered because AWS failed its reads. The mark names the kernel's boot
- * ID, so it has no effect after a reboot or in a machine image. Thread-safe.
+ * Tells the next process and its unit that a restart has kept the instance registered because AWS was failing. The mark names the
+ * kernel's boot ID, so the process ignores it after a reboot or in a machine image. Thread-safe.
  */
 @NullMarked
 final class OutageMark {

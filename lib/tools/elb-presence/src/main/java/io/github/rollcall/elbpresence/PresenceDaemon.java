@@ -49,8 +49,8 @@ final class PresenceDaemon implements Participant {
     private volatile Optional<SupervisedCommand> command = Optional.empty();
     private volatile Optional<Readiness> latestReadiness = Optional.empty();
 
-    /** This is true if the daemon has told systemd that it has started before it was ready. */
-    private volatile boolean hasStartedEarly;
+    /** This is true if the previous process has restarted during an outage of AWS. */
+    private volatile boolean followsOutage;
 
     /** The value says what a stop waits for. It is empty without {@code --take-turns}, and after the wait. */
     private volatile Optional<String> turnWait;
@@ -99,21 +99,11 @@ final class PresenceDaemon implements Participant {
             command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
             AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
         }
-        startEarlyInOutage();
+        followsOutage = outageMark.isValid() && (commandLine.isEmpty() || command.isPresent());
         ServiceSequence sequence =
                 new ServiceSequence(lifecycle, timing.policy(timing.stopTimeout), shutdown, wakeup, log);
         sequence.watchNotices(this, () -> {});
         return sequence.runDaemon(this, monitoring);
-    }
-
-    /** The daemon cannot become ready while reads fail, and a unit that is still starting cannot report its next restart. */
-    private void startEarlyInOutage() {
-        if (timing.takeTurns && outageMark.isValid() && !shutdown.isRequested()) {
-            String status = "started during an outage of AWS; the health of the instance is not confirmed";
-            monitoring.ready(status);
-            hasStartedEarly = true;
-            log.info(status);
-        }
     }
 
     private void start(String name, Runnable task) {
@@ -131,7 +121,7 @@ final class PresenceDaemon implements Participant {
         List<TargetRegistration> registrations = registrations(period);
         activities = registrations;
         Readiness readiness = new Readiness(registrations, monitoring, log);
-        if (command.isPresent() && latestReadiness.isEmpty() && !hasStartedEarly) {
+        if (command.isPresent() && latestReadiness.isEmpty()) {
             // At the timeout, systemd would also stop the command.
             new SystemdStart(monitoring, timing.variables(), wakeup.timeline())
                     .extendTimeout(readiness::isWaitingForAws, () -> period.isOver() || readiness.isAnnounced());
@@ -204,17 +194,15 @@ final class PresenceDaemon implements Participant {
     public void awaitTurn(Period period) {
         try {
             outageMark.clear();
-            // systemd skips ExecStop= for a unit that is still starting, so its stop would look like a restart.
-            boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
-            if (timing.takeTurns
-                    && (isReady || hasStartedEarly)
-                    && shutdown.signal().isPresent()) {
+            SystemdStop systemd = new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot);
+            Period serving = period.orUntil(() -> !isServing());
+            if (timing.takeTurns && shutdown.signal().isPresent() && mayWait(systemd, serving)) {
                 TurnWait wait = new TurnWait(
                         targets,
                         timing,
-                        new SystemdStop(monitoring, timing.variables(), timing.fileSystemRoot),
+                        systemd,
                         outageMark,
-                        period.orUntil(() -> !isServing()),
+                        serving,
                         this::start,
                         text -> turnWait = Optional.of(text));
                 turn = wait.run();
@@ -222,6 +210,15 @@ final class PresenceDaemon implements Participant {
         } finally {
             turnWait = Optional.empty();
         }
+    }
+
+    /**
+     * systemd skips {@code ExecStop=} for a unit that is still starting, so its stop would look like a restart. After a restart in an
+     * outage, the shipped units run that command themselves, shortly after the signal.
+     */
+    private boolean mayWait(SystemdStop systemd, Period period) {
+        boolean isReady = latestReadiness.filter(Readiness::isAnnounced).isPresent();
+        return isReady || (followsOutage && systemd.awaitRestart(period::sleep));
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.github.rollcall.elbpresence.TurnRule.Hosts;
 import io.github.rollcall.elbpresence.TurnRule.Reserve;
 import io.github.rollcall.elbpresence.TurnRule.Seen;
 import io.github.rollcall.elbpresence.TurnRule.Verdict;
-import io.github.rollcall.elbpresence.WaitRule.AwsOutage;
 import io.github.rollcall.elbpresence.WaitRule.Capacity;
 import io.github.rollcall.elbpresence.WaitRule.TargetState;
 import io.github.rollcall.lifecycle.internal.Period;
@@ -132,9 +131,8 @@ final class TargetTurn {
         Capacity unread = failure.filter(TargetTurn::isLasting).isPresent() ? Capacity.IGNORED : Capacity.UNKNOWN;
         return new TargetState(
                 latest.map(hosts -> Capacity.of(hosts, seen, reserve)).orElse(unread),
-                AwsOutage.of(
-                        failuresInARow.getOrDefault(Request.READ, 0),
-                        failuresInARow.getOrDefault(Request.DEREGISTRATION, 0)));
+                failuresInARow.getOrDefault(Request.READ, 0),
+                failuresInARow.getOrDefault(Request.DEREGISTRATION, 0));
     }
 
     /** Describes what the host waits for in this target. */

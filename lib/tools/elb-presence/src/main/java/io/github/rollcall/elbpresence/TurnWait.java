@@ -169,9 +169,7 @@ final class TurnWait {
                 select(states, TargetState::isAwsFailing).iterator().next().label(),
                 "after",
                 period.since(start));
-        if (WaitRule.needsEarlyStart(states.values())) {
-            outageMark.set();
-        }
+        outageMark.set();
         return Optional.of(staying(stay.get(), states));
     }
 

@@ -45,25 +45,10 @@ final class WaitRule {
         }
     }
 
-    /** The requests that AWS keeps failing for a target. */
-    enum AwsOutage {
-        NONE,
-        CHANGES,
-        READS;
-
-        /** Classifies the numbers of requests that have failed in a row. */
-        static AwsOutage of(int failedReads, int failedChanges) {
-            if (failedReads >= FAILURES_OF_OUTAGE) {
-                return READS;
-            }
-            return failedChanges >= FAILURES_OF_OUTAGE ? CHANGES : NONE;
-        }
-    }
-
-    /** What the wait has found out about one target. */
-    record TargetState(Capacity capacity, AwsOutage outage) {
+    /** What the wait has found out about one target. The numbers count the requests that have failed in a row. */
+    record TargetState(Capacity capacity, int failedReads, int failedChanges) {
         boolean isAwsFailing() {
-            return outage != AwsOutage.NONE;
+            return Math.max(failedReads, failedChanges) >= FAILURES_OF_OUTAGE;
         }
 
         boolean mayNeedHost() {
@@ -103,14 +88,6 @@ final class WaitRule {
     static Optional<Stay> inAwsOutage(Stop stop, Collection<TargetState> targets) {
         boolean isFailing = targets.stream().anyMatch(TargetState::isAwsFailing);
         return stop == Stop.RESTART && isFailing ? Optional.of(Stay.UNLESS_DEREGISTERED) : Optional.empty();
-    }
-
-    /**
-     * Returns true if the process after {@link #inAwsOutage} must tell systemd that it has started before it is ready. If reads work,
-     * that process waits for the health as usual, so that a roll still stops at a broken release.
-     */
-    static boolean needsEarlyStart(Collection<TargetState> targets) {
-        return targets.stream().anyMatch(target -> target.outage == AwsOutage.READS);
     }
 
     /** If no target lacks healthy hosts, the other hosts may be waiting too, and all waits expire together. */
