@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -143,21 +144,47 @@ class OwnClientTest {
         assertThat(requests.get(1).getFirst("Authorization")).contains("AKIASECOND");
     }
 
-    @Test
-    void theDefaultChainOfTheSdkDoesNotReplaceTheIdentityOfTheScript() {
-        // The chain finds this key before it would ask the metadata service.
-        ProfileFile other = ProfileFile.builder()
+    @ParameterizedTest
+    @CsvSource({
+        "chain, , false, AKIASCRIPT",
+        "chain, , true, AKIASCRIPT",
+        "chain, storage, true, AKIAROLLCALLTEST",
+        "profile, , false, AKIASCRIPT",
+        "profile, , true, AKIASCRIPT",
+        "profile, storage, false, NAMED"
+    })
+    void aProviderOfTheSdkReplacesTheIdentityOfTheScriptOnlyIfItNamesAProfile(
+            String provider, String name, boolean hasEndpoint, String key) {
+        // The chain finds the key in this JVM's variables before it would read a profile or ask the metadata service.
+        ProfileFile file = ProfileFile.builder()
                 .type(ProfileFile.Type.CREDENTIALS)
-                .content("[default]\naws_access_key_id=OTHER\naws_secret_access_key=test\n")
+                .content(
+                        """
+                        [default]
+                        aws_access_key_id=OTHER
+                        aws_secret_access_key=test
+                        [storage]
+                        aws_access_key_id=NAMED
+                        aws_secret_access_key=test
+                        """)
                 .build();
-        builder.credentialsProvider(DefaultCredentialsProvider.builder()
-                .profileFile(other)
-                .profileName("default")
-                .build());
+        builder.credentialsProvider(
+                provider.equals("chain")
+                        ? DefaultCredentialsProvider.builder()
+                                .profileFile(file)
+                                .profileName(name)
+                                .build()
+                        : ProfileCredentialsProvider.builder()
+                                .profileFile(file)
+                                .profileName(name)
+                                .build());
+        if (hasEndpoint) {
+            builder.endpointOverride(URI.create(url));
+        }
 
         call();
 
-        assertThat(requests.get(0).getFirst("Authorization")).contains("Credential=AKIASCRIPT/");
+        assertThat(requests.get(0).getFirst("Authorization")).contains("Credential=" + key + "/");
     }
 
     @Test

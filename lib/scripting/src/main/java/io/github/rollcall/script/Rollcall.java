@@ -290,7 +290,8 @@ public final class Rollcall implements AutoCloseable {
      * or {@code --aws-retries}. Without these options, the SDK's read timeout and retries apply. The client throws the SDK's own
      * exceptions, and is closed with this entry point.
      *
-     * <p>This entry point's settings still replace an endpoint without credentials, and the SDK's default chain without an endpoint.
+     * <p>This entry point's settings still replace an endpoint without credentials. The SDK's default provider and its profile
+     * provider count as credentials only if they name a profile other than the process's default.
      */
     public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
         return clients.separate().create(clients.aws(), builder);

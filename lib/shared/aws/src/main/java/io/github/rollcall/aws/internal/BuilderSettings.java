@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.client.config.AwsClientOption;
 import software.amazon.awssdk.core.ClientEndpointProvider;
 import software.amazon.awssdk.core.client.builder.SdkClientBuilder;
@@ -14,6 +15,7 @@ import software.amazon.awssdk.core.client.config.ClientOption;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.client.config.SdkClientConfiguration;
 import software.amazon.awssdk.core.client.config.SdkClientOption;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 
 /** The settings that a script has given to its own client builder, at the time when this object is created. Not thread-safe. */
@@ -35,7 +37,9 @@ public final class BuilderSettings {
     public BuilderSettings(SdkClientBuilder<?, ?> builder) {
         this.builder = builder;
         if (builder instanceof SdkDefaultClientBuilder) {
-            current = configurationOf(builder);
+            current =
+                    (SdkClientConfiguration.Builder) read(SdkDefaultClientBuilder.class, "clientConfiguration", builder)
+                            .orElseThrow();
             overrides = builder.overrideConfiguration();
         } else {
             current = SdkClientConfiguration.builder();
@@ -44,12 +48,12 @@ public final class BuilderSettings {
         original = current.build();
     }
 
-    /** A builder has no getters for these settings, so this reads the protected field that the builders of all services share. */
-    private static SdkClientConfiguration.Builder configurationOf(Object builder) {
+    /** Reads a field for which the SDK has no getter. */
+    private static Optional<Object> read(Class<?> type, String name, Object owner) {
         try {
-            Field field = SdkDefaultClientBuilder.class.getDeclaredField("clientConfiguration");
+            Field field = type.getDeclaredField(name);
             field.setAccessible(true);
-            return (SdkClientConfiguration.Builder) field.get(builder);
+            return Optional.ofNullable(field.get(owner));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot read the builder's settings with this version of the AWS SDK", e);
         }
@@ -75,16 +79,22 @@ public final class BuilderSettings {
         return overrides;
     }
 
-    /**
-     * A profile counts as credentials, because the SDK obtains them from it. The SDK's default chain names no identity and would
-     * ignore the script's {@code --profile}, so it counts only together with an endpoint.
-     */
+    /** A profile counts as credentials, because the SDK obtains them from it. */
     public boolean hasCredentials() {
         return get(AwsClientOption.CREDENTIALS_IDENTITY_PROVIDER)
-                        .filter(provider -> !(provider instanceof DefaultCredentialsProvider)
-                                || endpoint().isPresent())
+                        .filter(BuilderSettings::namesIdentity)
                         .isPresent()
                 || hasProfile();
+    }
+
+    /** Returns false for a provider that only follows the process's profile, because it would ignore the script's {@code --profile}. */
+    private static boolean namesIdentity(Object provider) {
+        if (provider instanceof DefaultCredentialsProvider || provider instanceof ProfileCredentialsProvider) {
+            String ofProcess = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
+            return !ofProcess.equals(
+                    read(provider.getClass(), "profileName", provider).orElse(ofProcess));
+        }
+        return true;
     }
 
     public boolean hasProfile() {
