@@ -87,7 +87,7 @@ remove_record() {
 keep_evidence() {
   result=$(docker inspect --format '{{$last := ""}}{{with .State.Health}}{{range .Log}}
     {{- $last = printf "%s(exit code %v)" .Output .ExitCode}}{{end}}{{end}}{{$last}}' "$1" | tail -n 5)
-  [ -z "$result" ] || say "the last health check of a new replica ended with: $result"
+  case $result in "" | "(exit code 0)") ;; *) say "the last health check of a new replica ended with: $result" ;; esac
   log=$(mktemp "${TMPDIR:-/tmp}/${project}_$service.log.XXXXXX") || return 0
   timeout 20 docker logs --tail 10000 "$1" >"$log" 2>&1 || say "warning: docker logs failed"
   say "the log of a new replica is in $log"
@@ -127,28 +127,35 @@ require_new_replicas() {
   roll_back "the new replicas are not healthy"
 }
 
-# Succeeds if the traffic to these containers is to be verified. A classic load balancer has the whole host as its member.
+# Succeeds if the traffic to these containers is to be verified, and sets announced_labels.
+# A classic load balancer has the whole host as its member.
 needs_verification() {
   [ "$verify" = yes ] || return
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
-  printf '%s\n' "$labels" | grep -Eq '^rollcall\.([^=]+\.)?announce=.*(alb|route53)/'
+  announced_labels=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce=.*(alb|route53)/')
 }
 
 unit_property() {
   systemctl show --property "$1" lbmanager.service 2>/dev/null | sed -n "s/^$1=\(.\)/\1/p"
 }
 
-# Sets callers and unit_options. They are kept once AWS has responded, because somebody can restart or stop lbmanager during the deployment.
-find_callers() {
-  callers=as_deployer
-  case $(unit_property ActiveState):$(unit_property ExecStart) in active:*"/lbmanager ; argv"*) ;; *) return 0 ;; esac
-  callers="as_lbmanager as_deployer"
-  # Without these options of the unit, the command would use another account or route.
-  unit_options=$(tr '\0' ' ' 2>/dev/null <"/proc/$(unit_property MainPID)/cmdline" |
-    grep -oE ' --(profile|region|endpoint-url|aws-timeout|instance-id)[ =][^ ]+') || true
+# Prints those options of the running lbmanager whose names match a pattern.
+running_options() {
+  tr '\0' ' ' 2>/dev/null <"/proc/$(unit_property MainPID)/cmdline" | grep -oE " --?($1)[ =][^ ]+" | sed 's/^ -*/--/'
 }
 
-# Runs etcd-presence with the lbmanager unit's access to AWS, which needs root. Only systemd can read the unit's files.
+# Sets callers, and the unit's program and options. They are kept once AWS has responded, because lbmanager can stop during the deployment.
+find_callers() {
+  callers=as_deployer
+  lbmanager=$(unit_property ExecStart | sed -n 's|^{ path=\(.*/lbmanager\) ; argv.*|\1|p')
+  [ -n "$lbmanager" ] && [ "$(unit_property ActiveState)" = active ] || return 0
+  callers="as_lbmanager as_deployer"
+  # Without these options of the unit, a command would use another account, route or etcd.
+  unit_options=$(running_options 'profile|region|endpoint-url|aws-timeout|instance-id')
+  etcd_options=$(running_options 'config-path|endpoints|etcd-host|cacert|cert|key|user')
+}
+
+# Runs a command with the lbmanager unit's access to AWS, which needs root. Only systemd can read the unit's files.
 as_lbmanager() (
   set -f
   set -- "$@" $unit_options
@@ -169,6 +176,50 @@ as_deployer() {
   env -u AWS_PROFILE -u AWS_DEFAULT_PROFILE "$@"
 }
 
+run_lbmanager() (
+  set -f
+  as_lbmanager timeout 300 "$lbmanager" "$@" $etcd_options 2>&1 </dev/null 9<&-
+)
+
+# Succeeds if the rows of lbmanager's table show one of the given containers in service.
+rows_show_in_service() {
+  for container; do
+    members=$(docker port "$container" | while read -r mapping; do
+      for host in $instance $(hostname -I 2>/dev/null); do echo "$host:${mapping##*:}"; done
+    done)
+    [ -n "$members" ] ||
+      members=$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.GlobalIPv6Address}} {{end}}' "$container")
+    for member in $members; do
+      ! printf '%s\n' "$rows" | tr -d '[]' | grep -Eq " $member(:[0-9]+)? +(yes|no) +yes +in service" || return 0
+    done
+  done
+  return 1
+}
+
+# Takes the place of etcd-presence --status if this host has no such command or an older one. It sets the results of ask_aws.
+ask_lbmanager() {
+  # The dry run prints a key that ends with the ID of this instance.
+  [ -n "$instance" ] || instance=$(run_lbmanager announce --dry-run elb/us-east-1/any/multiple | sed -n 's,^would put .*/,,p')
+  code=0
+  report=$(run_lbmanager status) || code=$?
+  # If the replicas publish a port, a domain name has the whole host as its member.
+  set -- $new $old
+  if [ -n "$(docker port "$1")" ]; then types=alb; else types='alb|route53/[^/]+'; fi
+  verdict=ready
+  for target in $(echo "$announced_labels" | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" | sed -E 's,\.?/[a-z]+$,,' | sort -u); do
+    rows=$(printf '%s\n' "$report" | grep -i "^$target ") || true
+    ! rows_show_in_service $new || continue
+    reason="lbmanager status exited with $code, and printed:$newline${rows:-$report}"
+    if rows_show_in_service $old; then verdict=waiting working_caller=as_lbmanager && return; fi
+    # A row with a health shows that this target was read, even if another one has failed.
+    if [ "$code" = 0 ] || printf '%s\n' "$rows" | grep -Eq ' (yes|no) +yes +[a-z]| empty$'; then
+      verdict=unverified reason="AWS shows no old replica in service: $reason"
+    else
+      case $code:$working_caller in 65:* | 69:* | 75:* | 124:* | *:?*) verdict=failing && return ;; *) verdict=unverified ;; esac
+    fi
+  done
+}
+
 # Asks whether the old replicas may go. Sets reason, and sets verdict to ready, waiting, failing or unverified.
 # After AWS has responded to one caller, only that caller is used, and each of its failures is an outage.
 ask_aws() {
@@ -185,6 +236,7 @@ ask_aws() {
       14:*) verdict=waiting working_caller=$caller && return ;;
       # 15 means that only some load balancers were read. 12 and 124 mean no route to AWS, which lbmanager normally has.
       15:* | 12:as_lbmanager | 124:as_lbmanager) verdict=failing && return ;;
+      64:as_lbmanager | 127:as_lbmanager) ask_lbmanager && return ;;
       11:*) reason="$reason; the instance's role needs the permissions of examples/iam/etcd-presence.json" ;;
       12:*) reason="$reason; set HTTPS_PROXY, or add a route to AWS's API" ;;
       64:* | 127:*) reason="this host needs the command etcd-presence, version 0.15.0 or later (${reason%%"$newline"*})" ;;
@@ -439,6 +491,8 @@ no_pull="--pull never"
 refuse_if_compose_would_stop_anything
 warn_about_skipped_jobs
 working_caller=
+instance=
+new=
 if needs_verification $old; then
   ask_aws
   case $verdict in

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.lbmanager.internal.replica.StatusTable;
+import io.github.rollcall.process.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +40,7 @@ class DeployTrafficTest {
     @BeforeEach
     void createHost() throws IOException {
         DeployInterruptionTest.fill(world);
-        for (String command : List.of("date", "etcd-presence", "systemctl", "systemd-run")) {
+        for (String command : List.of("date", "hostname", "etcd-presence", "systemctl", "systemd-run")) {
             Files.createSymbolicLink(
                     world.resolve(command), ToolRunner.root().resolve("tests/src/test/resources/compose/host"));
         }
@@ -89,7 +92,6 @@ class DeployTrafficTest {
             only the unit has access,       14 0,     11,         deployed,    2
             the unit has no route,          12,       12,         rolled back, 4
             root has another account,       14 69 14, 10,         rolled back, 4
-            an older command beside a unit, 64,       64,         unverified,  4
             """)
     void theOldReplicasStayUntilANewOneIsInService(
             String scene, String asLbmanager, String asDeployer, String result, int polls) throws IOException {
@@ -126,9 +128,11 @@ class DeployTrafficTest {
         assertResult(deployment, "unverified", 2);
     }
 
-    @Test
-    void itAsksWithTheSettingsOfTheUnit() throws IOException {
-        ToolRunner deployment = deploy("0", "11");
+    @ParameterizedTest
+    @CsvSource({"0, com.docker.compose.service=api", "127, /opt/lbmanager status --config-path /prod"})
+    void itAsksWithTheSettingsOfTheUnit(String code, String arguments) throws IOException {
+        deployWithOlderCommand("0 i-1:32100");
+        ToolRunner deployment = deploy(code, "11");
         Process lbmanager =
                 new ProcessBuilder("sh", "-c", "read line", "-config-path", "/prod", "--profile", "lb", "--ha").start();
         try {
@@ -143,7 +147,7 @@ class DeployTrafficTest {
                         "--property=Environment=A=1 \"B=$(touch evaluated) *\"",
                         "--property=EnvironmentFile=-/etc/default/lbmanager",
                         "--property=EnvironmentFile=-/etc/our settings")
-                .endsWith("com.docker.compose.service=api", "--profile", "lb");
+                .endsWith((arguments + " --profile lb").split(" "));
     }
 
     @Test
@@ -174,5 +178,64 @@ class DeployTrafficTest {
         Files.writeString(world.resolve("later-unit"), UNIT.replace("=active", "=inactive") + "MainPID=0\n");
 
         assertResult(deploy("14 0", "11"), "deployed", 2);
+    }
+
+    /**
+     * Prepares a deployment on the host i-1, which has lbmanager and an older etcd-presence. Each response is an exit code, followed by
+     * {@code failed} or by members. A member is in service, unless another health follows {@code =}. An exit code alone prints no table.
+     */
+    private ToolRunner deployWithOlderCommand(String responses) throws IOException {
+        int poll = 1;
+        for (String response : responses.split("; ", -1)) {
+            List<String> words = List.of(response.split(" ", -1));
+            String failure = words.contains("failed") ? "AWS failed" : "";
+            List<Status.Member> members = new ArrayList<>();
+            for (String word : words.subList(failure.isEmpty() ? 1 : 2, words.size())) {
+                String[] parts = (word + "=in service").split("=", -1);
+                members.add(new Status.Member(parts[0], true, true, Status.Level.OK, parts[1], ""));
+            }
+            StatusTable table = new StatusTable(List.of(
+                    new Status.Subject("alb/us-east-1/api", Status.Level.OK, "multiple", members, failure, null),
+                    new Status.Subject(
+                            "alb/us-east-1/api2", Status.Level.ERROR, "multiple", List.of(), "AWS failed", null)));
+            Files.writeString(
+                    world.resolve("status" + poll++), words.get(0) + "\n" + (words.size() > 1 ? table.text() : ""));
+        }
+        return deploy("64", "64");
+    }
+
+    /** An old replica has port 32001, and a new one has 32100. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            textBlock =
+                    """
+            a slow NLB,             0 i-1:32001; 69 failed; 0 i-1:32100,     deployed,    3
+            members by address,     0 10.0.0.7:32001; 0 [fd00::7]:32100,     deployed,    2
+            another group is gone,  78 i-1:32001; 78 failed; 78 i-1:32100,   deployed,    3
+            AWS is down,            69 failed,                               rolled back, 4
+            etcd is down,           69,                                      rolled back, 4
+            no health,              75 i-1:32001= i-1:32100=,                rolled back, 4
+            a stalled registration, 0 i-1:32001 i-1:32100=initial i-2:32100, rolled back, 4
+            a repair,               69 i-1:32001=unused i-2:32001,           unverified,  2
+            no permission,          77 failed,                               unverified,  2
+            """)
+    void lbmanagerTakesThePlaceOfAnOlderCommand(String scene, String responses, String result, int polls)
+            throws IOException {
+        assertResult(deployWithOlderCommand(responses), result, polls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "route53/us-east-1/Z1/example.com/multiple, '', deployed, 2",
+        "alb/us-east-1/api/multiple, yes, deployed, 2",
+        "'alb/us-east-1/api/multiple,/lbManager/alb/us-east-1/api2/multiple/ip', '', rolled back, 4"
+    })
+    void lbmanagerMustShowEveryTargetWithNewMembers(String targets, String lacksPorts, String result, int polls)
+            throws IOException {
+        ToolRunner deployment = deployWithOlderCommand("69 i-1:32100 10.9.0.100:80")
+                .env("LABEL", "rollcall.80.announce=" + targets)
+                .env("NO_PORTS", lacksPorts);
+
+        assertResult(deployment, result, polls);
     }
 }
