@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.NotifySocket;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.aws.ScalingGroup;
 import io.github.rollcall.harness.aws.ScalingInstance;
@@ -160,5 +161,27 @@ class EtcdPresenceDrainTest extends EtcdPresenceScene {
         run.says(web + ": published", 2);
         metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
         run.says("lingering", 2);
+    }
+
+    /** The shipped unit hands no keys over while the status begins with "absent". */
+    @Test
+    void theStatusInSystemdFollowsANotice() {
+        labelled(web);
+        try (NotifySocket systemd = new NotifySocket(folder)) {
+            closed(tool("--leave-on", "spot")
+                    .env("NOTIFY_SOCKET", systemd.path().toString())
+                    .start());
+            awaitStatus(systemd, "published: ");
+
+            metadata.spotNotice("hibernate", Instant.now().plusSeconds(120));
+            awaitStatus(systemd, "absent ");
+
+            metadata.without(MetadataServer.SPOT);
+            awaitStatus(systemd, "published: ");
+        }
+    }
+
+    private static void awaitStatus(NotifySocket systemd, String start) {
+        await().untilAsserted(() -> assertThat(systemd.said()).last().asString().startsWith("STATUS=" + start));
     }
 }

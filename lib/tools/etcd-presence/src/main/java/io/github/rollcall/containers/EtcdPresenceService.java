@@ -79,7 +79,8 @@ public final class EtcdPresenceService implements Monitored {
     /** Whether the publisher has been given Docker's first list. Before that, it is in sync without having written anything. */
     private volatile boolean hasPublished;
 
-    private boolean isReady;
+    /** The value is what systemd was last told. It is empty until the service is ready. */
+    private Optional<Presence> reported = Optional.empty();
 
     /**
      * Creates a service that publishes only the keys below {@code --root}. It makes no request yet.
@@ -366,15 +367,25 @@ public final class EtcdPresenceService implements Monitored {
         traffic.wake();
     }
 
-    /** Tells systemd once that the service has started. A lifecycle notice does not delay this, because the boot must finish. */
+    /**
+     * Tells systemd that the service has started. A lifecycle notice does not delay this, because the boot must finish. The status
+     * follows the notices, because the shipped unit must not hand the keys over during a departure.
+     */
     private synchronized void updateReadiness() {
-        if (!isReady && notWorkingBecause() == null) {
-            isReady = true;
+        Presence presence = lifecycle.presence();
+        boolean isLeaving = reported.isPresent() && presence instanceof Presence.Absent && !shutdown.isRequested();
+        if (!reported.equals(Optional.of(presence)) && (isLeaving || notWorkingBecause() == null)) {
             List<String> published = publisher.publishedNames();
             String names = published.isEmpty() ? "nothing yet" : String.join(", ", published);
-            LOG.info("ready", "published", names);
+            if (reported.isEmpty()) {
+                LOG.info("ready", "published", names);
+            }
+            reported = Optional.of(presence);
             // systemd ignores a message of more than 4 KiB.
-            monitoring.ready("published: %.1000s".formatted(names));
+            monitoring.ready(
+                    presence instanceof Presence.Absent notice
+                            ? notice.describe()
+                            : "published: %.1000s".formatted(names));
         }
     }
 
