@@ -117,7 +117,6 @@ class SystemdUnitsTest {
                         .map(word -> word.replaceFirst(
                                         "systemctl is-active --quiet \"\\$service\" \\|\\| return; +", "")
                                 .replace("%i.service", "docker.service")
-                                .replace("-p PartOf=\"$service\" ", "")
                                 .replace("--ttl 15", "--ttl 60")))
                 .endsWith(
                         UnitFile.shipped("etcd-presence.service").words(setting).toArray(String[]::new));

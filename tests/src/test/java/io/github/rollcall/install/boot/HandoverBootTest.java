@@ -24,7 +24,10 @@ class HandoverBootTest extends BootScene {
             [Unit]
             StartLimitIntervalSec=0
             OnFailure=alert.service
+            Wants=backend.service
+            After=backend.service
             [Service]
+            TimeoutStopSec=1h
             ExecStartPre=/bin/sh -c 'while [ -e /run/hold ]; do sleep 0.1; done'
             """;
 
@@ -44,14 +47,16 @@ class HandoverBootTest extends BootScene {
 
         guest.sh("systemctl restart app");
         guest.awaitActive(UNIT);
-        guest.eventually("the deletion is reported", () -> watcher.deleted().size() == 1);
+        guest.eventually("the deletion is reported", () -> deletions() == 1);
         assertThat(journal()).containsOnlyOnce("lingering");
 
         aSecondRestartWhileJavaStartsIsNoFailure();
-        aStopCommandOfADropInFindsTheProcessRunning();
-        aNoticeDuringTheHandoverWithdrawsTheKey();
+        aRestartWithdrawsTheKey("ExecStop=/bin/sh -c \"kill -0 $MAINPID\"", "a drop-in has added ExecStop=");
+        aRestartWithdrawsTheKey("Type=simple", "a drop-in has changed Type=");
+        aRestartWithdrawsTheKey("TimeoutStopSec=30min", "TimeoutStopSec= does not exceed 1803 seconds");
         aStopDuringTheHandoverWaitsForTheLease();
         afterAFailedStartTheServiceOutlivesTheOldKey();
+        aNoticeDuringTheHandoverWithdrawsTheKey();
     }
 
     /** A shell stands in for a JVM in which the tool has not yet installed its signal handlers. */
@@ -64,19 +69,25 @@ class HandoverBootTest extends BootScene {
         guest.sh("rm /run/slow; systemctl restart " + UNIT);
 
         assertThat(journal()).doesNotContain("Failed");
-        assertThat(watcher.deleted()).hasSize(1);
+        assertThat(deletions()).isOne();
     }
 
     private void aNoticeDuringTheHandoverWithdrawsTheKey() {
         beginHandover();
+        int before = journal().length();
         assertThat(etcd.all(KEYS)).hasSize(1);
         metadata.spotNotice("terminate", Instant.now().plus(Duration.ofMinutes(2)));
 
         guest.sh("rm /run/hold");
 
-        guest.eventually("the member has left", () -> journal().contains("out of service"));
+        guest.eventually(
+                "the member has left", () -> journal().substring(before).contains("out of service"));
         assertThat(etcd.all(KEYS)).isEmpty();
-        assertThat(journal()).containsSubsequence("lingering", "lingering", "lingering");
+        assertThat(journal().substring(before)).contains("lingering");
+
+        guest.awaitActive(UNIT);
+        guest.sh("systemctl restart " + UNIT);
+        assertThat(journal()).contains("because the instance has a notice");
     }
 
     private void aStopDuringTheHandoverWaitsForTheLease() {
@@ -98,27 +109,37 @@ class HandoverBootTest extends BootScene {
                 .as("the seconds of --ttl and --linger, and the margin")
                 .isBetween(1802L, 1804L);
 
-        guest.sh("systemctl --no-block stop app");
+        guest.sh("systemctl --no-block stop app backend");
 
         guest.eventually("the stop is delayed", () -> guest.sh("systemctl list-units --state deactivating")
                 .contains("Drain of the old keys"));
-        assertThat(guest.sh("systemctl is-active app")).isEqualTo("active\n");
-        guest.sh(LET_THE_KEYS_EXPIRE + "; systemctl stop app");
+        assertThat(guest.sh("systemctl is-active app backend")).isEqualTo("active\nactive\n");
+        guest.sh(LET_THE_KEYS_EXPIRE + "; systemctl stop app backend");
+        guest.sh("sed -i /wiat/d /etc/default/lbmanager-announce-app; systemctl start " + UNIT);
     }
 
-    private void aStopCommandOfADropInFindsTheProcessRunning() {
-        String dropIn = "/etc/systemd/system/" + UNIT + ".service.d/own.conf";
-        guest.sh("printf '[Service]\\nExecStop=/bin/sh -c \"kill -0 $MAINPID\"\\n' > " + dropIn);
+    private void aRestartWithdrawsTheKey(String setting, String reason) {
+        String dropIn = "/etc/systemd/system/" + UNIT + ".service.d/user.conf";
+        long deleted = deletions();
+        guest.sh("printf '[Service]\\n" + setting + "\\n' > " + dropIn + "; systemctl daemon-reload");
+        guest.sh("systemctl restart " + UNIT + "; rm " + dropIn + "; systemctl daemon-reload");
 
-        guest.sh("systemctl daemon-reload; systemctl restart " + UNIT + "; rm " + dropIn + "; systemctl daemon-reload");
-
-        assertThat(journal()).contains("a drop-in has added ExecStop=").doesNotContain("Failed");
+        guest.eventually(
+                "the key is deleted and written again",
+                () -> deletions() > deleted && !etcd.all(KEYS).isEmpty());
+        assertThat(journal())
+                .contains("withdrawing the keys, because " + reason)
+                .doesNotContain("Failed");
     }
 
     private void beginHandover() {
         guest.sh("touch /run/hold; systemctl --no-block restart " + UNIT);
         guest.eventually("the old process has exited", () -> guest.sh("systemctl show --value -p SubState " + UNIT)
                 .equals("start-pre\n"));
+    }
+
+    private long deletions() {
+        return watcher.events().stream().filter(event -> event.value() == null).count();
     }
 
     private String journal() {
@@ -135,6 +156,7 @@ class HandoverBootTest extends BootScene {
         provideUnits(guest);
         guest.env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .write("/etc/systemd/system/app.service", "[Service]\nExecStart=sleep infinity\nRestart=always\n")
+                .write("/etc/systemd/system/backend.service", "[Service]\nExecStart=sleep infinity\n")
                 .write("/etc/systemd/system/alert.service", "[Service]\nExecStart=touch /run/failed\n")
                 .write("/etc/systemd/system/" + UNIT + ".service.d/test.conf", DROP_IN)
                 .write(
