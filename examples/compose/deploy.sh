@@ -181,8 +181,10 @@ run_lbmanager() (
   as_lbmanager timeout 300 "$lbmanager" "$@" $etcd_options 2>&1 </dev/null 9<&-
 )
 
-# Succeeds if the rows of lbmanager's table show one of the given containers in service.
-rows_show_in_service() {
+# Succeeds if the rows of lbmanager's table show a health for one of the given containers. The first argument is a pattern.
+rows_show() {
+  wanted=$1
+  shift
   for container; do
     members=$(docker port "$container" | while read -r mapping; do
       for host in $instance $(hostname -I 2>/dev/null); do echo "$host:${mapping##*:}"; done
@@ -190,10 +192,17 @@ rows_show_in_service() {
     [ -n "$members" ] ||
       members=$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.GlobalIPv6Address}} {{end}}' "$container")
     for member in $members; do
-      ! printf '%s\n' "$rows" | tr -d '[]' | grep -Eq " $member(:[0-9]+)? +(yes|no) +yes +in service" || return 0
+      ! printf '%s\n' "$rows" | tr -d '[]' | grep -Eq " $member(:[0-9]+)? +(yes|no) +yes +($wanted)" || return 0
     done
   done
   return 1
+}
+
+# A target that could not be read has one row, without a member.
+is_health_known() {
+  printf '%s\n' "$report" | grep -q '^LOAD BALANCER ' || return
+  ! printf '%s\n' "$rows" | grep -E '^[^ ]+ +[^ ]+ +- ' | grep -qv ' empty$' || return
+  ! rows_show 'unknown|-' $new $old
 }
 
 # Takes the place of etcd-presence --status if this host has no such command or an older one. It sets the results of ask_aws.
@@ -208,14 +217,13 @@ ask_lbmanager() {
   verdict=ready
   for target in $(echo "$announced_labels" | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" | sed -E 's,\.?/[a-z]+$,,' | sort -u); do
     rows=$(printf '%s\n' "$report" | grep -i "^$target ") || true
-    ! rows_show_in_service $new || continue
+    ! rows_show 'in service' $new || continue
     reason="lbmanager status exited with $code, and printed:$newline${rows:-$report}"
-    if rows_show_in_service $old; then verdict=waiting working_caller=as_lbmanager && return; fi
-    # A row with a health shows that this target was read, even if another one has failed.
-    if [ "$code" = 0 ] || printf '%s\n' "$rows" | grep -Eq ' (yes|no) +yes +[a-z]| empty$'; then
+    if rows_show 'in service' $old; then verdict=waiting working_caller=as_lbmanager && return; fi
+    if is_health_known; then
       verdict=unverified reason="AWS shows no old replica in service: $reason"
     else
-      case $code:$working_caller in 65:* | 69:* | 75:* | 124:* | *:?*) verdict=failing && return ;; *) verdict=unverified ;; esac
+      case $code:$working_caller in 0:* | 65:* | 69:* | 75:* | 124:* | *:?*) verdict=failing && return ;; *) verdict=unverified ;; esac
     fi
   done
 }

@@ -217,6 +217,7 @@ class DeployTrafficTest {
             no health,              75 i-1:32001= i-1:32100=,                rolled back, 4
             a stalled registration, 0 i-1:32001 i-1:32100=initial i-2:32100, rolled back, 4
             a repair,               69 i-1:32001=unused i-2:32001,           unverified,  2
+            an unknown health,      0 i-1:32001=unknown,                     rolled back, 4
             no permission,          77 failed,                               unverified,  2
             """)
     void lbmanagerTakesThePlaceOfAnOlderCommand(String scene, String responses, String result, int polls)
@@ -228,6 +229,7 @@ class DeployTrafficTest {
     @CsvSource({
         "route53/us-east-1/Z1/example.com/multiple, '', deployed, 2",
         "alb/us-east-1/api/multiple, yes, deployed, 2",
+        "alb/us-east-1/unmanaged/multiple, '', unverified, 2",
         "'alb/us-east-1/api/multiple,/lbManager/alb/us-east-1/api2/multiple/ip', '', rolled back, 4"
     })
     void lbmanagerMustShowEveryTargetWithNewMembers(String targets, String lacksPorts, String result, int polls)
