@@ -102,6 +102,8 @@ class HandoverBootTest extends BootScene {
     }
 
     private void afterAFailedStartTheServiceOutlivesTheOldKey() {
+        // The temporary unit is ordered after lbmanager, and must not wait for its start.
+        guest.sh("systemctl --no-block start lbmanager");
         guest.sh("echo OPTIONS=--wiat >> /etc/default/lbmanager-announce-app");
         assertThat(guest.run("systemctl restart " + UNIT).exit()).isNotZero();
         assertThat(Long.parseLong(
@@ -157,6 +159,7 @@ class HandoverBootTest extends BootScene {
         guest.env("AWS_METADATA_SERVICE_TIMEOUT", "20")
                 .write("/etc/systemd/system/app.service", "[Service]\nExecStart=sleep infinity\nRestart=always\n")
                 .write("/etc/systemd/system/backend.service", "[Service]\nExecStart=sleep infinity\n")
+                .write("/etc/systemd/system/lbmanager.service", "[Service]\nType=oneshot\nExecStart=sleep infinity\n")
                 .write("/etc/systemd/system/alert.service", "[Service]\nExecStart=touch /run/failed\n")
                 .write("/etc/systemd/system/" + UNIT + ".service.d/test.conf", DROP_IN)
                 .write(
