@@ -21,7 +21,8 @@ public enum Release {
     V0_11_0("0.11.0", "b961dd2b"),
     V0_12_0("0.12.0", "56d17584"),
     V0_13_0("0.13.0", "0784452c"),
-    V0_14_0("0.14.0", "8a0d1357");
+    V0_14_0("0.14.0", "8a0d1357"),
+    V0_15_0("0.15.0", "af9cdfcb");
 
     private final String version;
     private final String commit;
