@@ -86,9 +86,9 @@ class RollOfTwoTest {
         });
     }
 
-    private void loop() {
+    private Result loop() {
         Runnable patch = () -> world.simulation.sleep(Duration.ofSeconds(10));
-        world.run(rc -> rc.members("tg/api").forEach(member -> rc.whileOut(List.of(member), TIMEOUT, patch)));
+        return world.run(rc -> rc.members("tg/api").forEach(member -> rc.whileOut(List.of(member), TIMEOUT, patch)));
     }
 
     private Result roll() {
@@ -123,6 +123,10 @@ class RollOfTwoTest {
             world.aws.afterEachCall(call -> states.add(List.of(api.state("i-1"), api.state("i-2"))));
 
             loop();
+            if (outage == Outage.STALE) {
+                // The next test shows why this pause is needed.
+                world.simulation.sleep(Duration.ofMinutes(1));
+            }
             loop();
             world.aws.heal();
             world.simulation.sleep(Duration.ofMinutes(1));
@@ -132,6 +136,26 @@ class RollOfTwoTest {
             assertThat(states).as("seed %d", seed).allMatch(both -> both.contains(Balancer.State.HEALTHY));
             assertThat(states.get(states.size() - 1)).as("seed %d", seed).containsOnly(Balancer.State.HEALTHY);
         }
+    }
+
+    /** This is a limit that the manual states, because such reads are older than the 10 seconds that Rollcall assumes. */
+    @Test
+    void withFrozenReadsAnImmediateSecondRollDrainsTheLastHealthyInstance() {
+        api.deregistrationDelay(Duration.ofSeconds(20));
+        once(
+                () -> !world.aws.calls("RegisterTargets").isEmpty() && api.state(FIRST) == Balancer.State.HEALTHY,
+                () -> world.aws.staleReads(Duration.ofHours(1)));
+
+        // AWS never shows the drain of i-2, so the script times out and registers i-2 again.
+        Result first = loop();
+        assertThat(first.err()).contains("in service member=i-2");
+        assertThat(first.exit()).as("%s", first).isEqualTo(75);
+
+        List<Balancer.State> partnerAtTheDrain = new ArrayList<>();
+        once(() -> !api.state(FIRST).isRegistered(), () -> partnerAtTheDrain.add(api.state("i-2")));
+        loop();
+
+        assertThat(partnerAtTheDrain).containsExactly(Balancer.State.INITIAL);
     }
 
     @Test
