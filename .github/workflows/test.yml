@@ -1,5 +1,5 @@
 # Runs tests/run for every push, pull request and release, and tests/run --rest for the default branch.
-# See CONTRIBUTING.md.
+# Weekly and on demand, the job "rest" runs tests/run --all instead. See CONTRIBUTING.md.
 name: Test
 
 on:
@@ -8,6 +8,9 @@ on:
     branches: ["**"]
   pull_request:
   workflow_call:
+  schedule:
+    - cron: "23 2 * * 1"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -43,9 +46,15 @@ jobs:
           path: tests/target/surefire-reports
 
   rest:
-    if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
+    name: ${{ matrix.tier }}
+    if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch) || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      matrix:
+        tier:
+          - ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'rest' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    # GitHub ends a job after 360 minutes.
+    timeout-minutes: ${{ matrix.tier == 'all' && 350 || 120 }}
     # tests/servers can fetch the guest image, the browser and the newer servers only on Debian.
     # The tests create namespaces and control groups, and they need an init process that reaps orphans.
     # A guest cannot store its files on the container's overlay, so it uses the cache in HOME, which GitHub mounts as a volume.
@@ -76,12 +85,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - name: Run the remaining tests on JDK 17, and some of them again on the newest JDK
+      - name: Run the tests on JDK 17, and some of them again on the newest JDK
         run: |
           export JAVA25_HOME="$JAVA_HOME" JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
-          PATH="$JAVA_HOME/bin:$PATH" tests/run --rest
+          PATH="$JAVA_HOME/bin:$PATH" tests/run --${{ matrix.tier }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: reports-rest
+          name: reports-${{ matrix.tier }}
           path: tests/target/surefire-reports

@@ -59,6 +59,7 @@ class TestCommandTest {
                 .containsExactly(
                         "  core:",
                         "  rest:",
-                        "    if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)");
+                        "    if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)"
+                                + " || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'");
     }
 }
