@@ -8,7 +8,6 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
-import io.github.rollcall.install.UnitFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -86,16 +85,6 @@ class NewCodeTest {
         List<String> scripts = CodeFiles.newShellScripts();
         if (!scope.select(scripts).isEmpty()) {
             assertClean(Linters.shell(scripts));
-        }
-    }
-
-    @Test
-    void theCommandThatWatchesAWaitPassesShellCheck() throws IOException {
-        for (UnitFile unit : List.of(UnitFile.shipped("elb-presence@.service"), UnitFile.serverTakeTurns())) {
-            Path script = Files.writeString(folder.resolve("watch.sh"), "#!/bin/sh\n" + unit.lastStopScript() + "\n");
-
-            assertThat(script).content().contains("watch_wait &");
-            assertClean(Linters.shell(List.of(script.toString())));
         }
     }
 

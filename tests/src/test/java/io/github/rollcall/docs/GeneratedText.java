@@ -18,7 +18,7 @@ public final class GeneratedText {
     }
 
     /** Holds that a page is what it was generated to be. @param by the test that does so */
-    static void hold(Path page, String generated, Class<?> by) throws IOException {
+    public static void hold(Path page, String generated, Class<?> by) throws IOException {
         String text = Files.readString(page);
         if (isToBeWritten()) {
             Files.writeString(page, generated);

@@ -99,42 +99,6 @@ class SystemdUnitsTest {
         }
     }
 
-    @Test
-    void bothUnitsThatFollowAServiceHaveTheSameStopProgram() throws IOException {
-        List<String> program = UnitFile.shipped("lbmanager-announce@.service")
-                .words("ExecStop")
-                .subList(0, 3);
-
-        assertThat(program).anyMatch(word -> word.contains("kill -KILL $MAINPID"));
-        assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop"))
-                .startsWith(program.toArray(String[]::new));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ExecStop", "ExecStartPost", "ExecStopPost", "SuccessExitStatus", "RestartForceExitStatus"})
-    void bothUnitsThatWriteKeysHandThemOverAlike(String setting) throws IOException {
-        assertThat(UnitFile.shipped("lbmanager-announce@.service").words(setting).stream()
-                        .map(word -> word.replaceFirst(
-                                        "systemctl is-active --quiet \"\\$service\" \\|\\| return; +", "")
-                                .replace("%i.service", "docker.service")
-                                .replace("--ttl 15", "--ttl 60")))
-                .endsWith(
-                        UnitFile.shipped("etcd-presence.service").words(setting).toArray(String[]::new));
-        assertThat(UnitFile.shipped("etcd-presence.service").words(setting)).isNotEmpty();
-    }
-
-    @Test
-    void bothUnitsOfElbPresenceWatchTheWaitAlike() throws IOException {
-        assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStop").stream()
-                        .map(word -> word.replaceFirst("is_service_down\\(\\) \\{.*?}; +", "")
-                                .replace("is_service_down", "false")
-                                .replace("%i.service", "%n")))
-                .endsWith(UnitFile.serverTakeTurns().words("ExecStop").toArray(String[]::new));
-        assertThat(UnitFile.shipped("elb-presence@.service").words("ExecStartPre"))
-                .isNotEmpty()
-                .isEqualTo(UnitFile.serverTakeTurns().words("ExecStartPre"));
-    }
-
     /** The server's own user can often change its variables, and a program that runs as root would obey LD_PRELOAD. */
     @Test
     void theUnitOfAServerRunsNoCommandAsRoot() throws IOException {

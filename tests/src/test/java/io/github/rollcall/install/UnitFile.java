@@ -41,6 +41,21 @@ public record UnitFile(String text) {
         return words.get(words.size() - 1).replace("%%", "%").replace("\\\\", "\\");
     }
 
+    /**
+     * Returns the scripts in the lines of a setting as the shell receives them, except that the specifiers remain.
+     *
+     * @param setting is a regular expression
+     */
+    List<String> scripts(String setting) {
+        return text.replace("\\\n", " ")
+                .lines()
+                .filter(line -> line.matches(setting + "=.*"))
+                .flatMap(line -> WORD.matcher(line).results())
+                .filter(word -> word.group(1) != null)
+                .map(word -> expand(word.group(1).replace("%%", "%").replace("\\\\", "\\"), Map.of()))
+                .toList();
+    }
+
     /** Returns the unit's variables, overridden by those of its file in {@code /etc/default}. */
     Map<String, String> environment(Map<String, String> settings) {
         Map<String, String> environment = new TreeMap<>();
@@ -75,13 +90,18 @@ public record UnitFile(String text) {
             if (word.matches("\\$\\w+")) {
                 command.addAll(split(environment.getOrDefault(word.substring(1), "")));
             } else {
-                command.add(EXPANSION
-                        .matcher(word)
-                        .replaceAll(found -> Matcher.quoteReplacement(
-                                found.group(1) == null ? "$" : environment.getOrDefault(found.group(1), ""))));
+                command.add(expand(word, environment));
             }
         }
         return command;
+    }
+
+    /** Replaces the variables inside one word of a command. */
+    static String expand(String word, Map<String, String> environment) {
+        return EXPANSION
+                .matcher(word)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        found.group(1) == null ? "$" : environment.getOrDefault(found.group(1), "")));
     }
 
     private static List<String> split(String line) {

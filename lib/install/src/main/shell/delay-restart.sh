@@ -1,0 +1,12 @@
+#!/bin/sh
+# Waits 5 seconds after elb-presence has failed, because systemd runs no command if a unit is stopped during RestartSec=.
+# If the unit is stopped meanwhile, this script creates a folder for deregister-after-failure.sh. Runs as root in ExecStopPost=.
+
+case $EXIT_STATUS in 0 | 64) exit 0 ;; esac
+for pause in 0 1 1 1 1 1; do
+  sleep $pause
+  case $(systemctl list-jobs --no-legend %n) in
+    # Exit code 75 means that a deadline has already passed, so the stop is not delayed again.
+    *" stop "*) [ "$EXIT_STATUS" = 75 ] || mkdir -p "$RUNTIME_DIRECTORY/deregister"; exit 0 ;;
+  esac
+done

@@ -1,0 +1,74 @@
+#!/bin/sh
+# Leaves the keys in etcd for the next process, if only this unit restarts. Runs as root in ExecStop=.
+# The tool does not handle SIGUSR1, so that signal ends it before it can withdraw its keys.
+# If this script sends no signal, systemd sends SIGTERM, and the tool withdraws the keys as usual.
+
+PATH=/usr/bin:/bin
+service="@SERVICE@"
+handover="/run/rollcall-handover-%n"
+
+# Prints a property of this unit.
+show() {
+  systemctl show --value -p "$1" "%n"
+}
+
+# systemctl quotes and escapes unusual unit names. This filter turns them into patterns that list-jobs accepts.
+quoted_names_as_patterns() {
+  tr -d "\"" | tr -c "[:alnum:][:space:]:_.@-" "*"
+}
+
+# Succeeds if this unit restarts, and no unit that it is ordered after stops or restarts. It fails if a query fails.
+restarts_alone() {
+  [ -n "$MAINPID" ] && [ -d "/proc/$MAINPID" ] || return
+  systemctl list-jobs --no-legend "%n" | grep -q " restart " || return
+  systemctl is-active --quiet "$service" || return # only in lbmanager-announce@.service
+  earlier=$(show After) || return
+  jobs=$(echo "$earlier" | quoted_names_as_patterns | xargs -r systemctl list-jobs --no-legend --) || return
+  ! echo "$jobs" | grep -qE " (stop|restart) "
+}
+
+# Prints the duration $1 in whole seconds, or $2 if it is invalid or below a second. systemd-analyze prints microseconds in line 2.
+seconds() {
+  systemd-analyze timespan "$1" 2>/dev/null | sed -n "2s/.*: \(.*\)....../\1/p" | grep . || echo "$2"
+}
+
+# Prints the option $1 of the running tool in seconds, or the default $2.
+seconds_of_option() {
+  # shellcheck disable=SC2020 # Both separators become a newline.
+  seconds "$(tr "\0=" "\n\n" <"/proc/$MAINPID/cmdline" | grep -x -A 1 -e "$1" | tail -n 1)" "$2"
+}
+
+withdraw_because() {
+  echo "withdrawing the keys, because $1"
+  exit 0
+}
+
+# If the next process fails, nothing withdraws the old keys. The time of the file says when they have expired and drained.
+# A temporary unit delays a stop of the service until that time, or until ExecStartPost= deletes the file.
+# With KillSignal=SIGCONT, a stop of the temporary unit waits for its loop to end.
+guard_service() {
+  touch -d "$drain seconds" "$handover" || return
+  held="lbmanager.service network-online.target $(show After | tr " " "\n" | grep -x "[[:alnum:]:_.@-]*[.]service" | xargs)"
+  systemd-run --quiet --no-block --collect --unit "rollcall-drain-$INVOCATION_ID" --description "Drain of the old keys of %n" \
+    -p PartOf="$service" -p After="$service" -p After="$held" -p KillSignal=SIGCONT -p TimeoutStopSec=$((drain + 5)) /bin/sh -c \
+    "while find \"$handover\" -newermt now 2>/dev/null | grep -q . && systemctl is-active --quiet \"$service\"; do sleep 1; done" || return
+  # The temporary unit needs its order only for a stop. Its start must not wait for lbmanager.
+  systemctl start --no-block --job-mode=ignore-dependencies "rollcall-drain-$INVOCATION_ID" 2>/dev/null || true
+}
+
+restarts_alone || exit 0
+drain=$(($(seconds_of_option --ttl @DEFAULT_TTL@) + $(seconds_of_option --linger 0) + 2))
+
+# A later ExecStop= would expect a running tool. With another Type=, the file would be deleted before the next process is ready.
+show ExecStop | tail -n 1 | grep -q rollcall-handover || withdraw_because "a drop-in has added ExecStop="
+show Type | grep -q notify || withdraw_because "a drop-in has changed Type="
+[ "$drain" -lt "$(seconds "$(show TimeoutStopUSec)" 180)" ] || withdraw_because "TimeoutStopSec= does not exceed $drain seconds"
+! show StatusText | grep -q "^absent" || withdraw_because "the instance has a notice"
+
+# Check again after a second, because the job of another unit can arrive later than the job of this unit.
+if guard_service && sleep 1 && restarts_alone; then
+  echo "keeping the keys for the next process"
+  kill -USR1 "$MAINPID"
+else
+  rm -f "$handover"
+fi

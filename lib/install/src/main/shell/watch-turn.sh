@@ -1,0 +1,149 @@
+#!/bin/sh
+# Tells elb-presence whether its unit restarts or stops, because only a restart waits for its turn. Runs as root in ExecStop=.
+# During the wait, it also starts the backends that systemd holds back until the service has restarted.
+# watch-start.sh finds this script by the text "rollcall-restart-" and appends " wait", so the script must end with "&".
+
+PATH=/usr/bin:/bin
+service="@SERVICE@"
+started_early=
+left_to_systemd=
+
+# Prints the properties $1 of the unit $2.
+show() {
+  systemctl show --value -p "$1" -- "$2"
+}
+
+# systemctl quotes and escapes unusual unit names. This filter turns them into patterns that list-jobs accepts.
+quoted_names_as_patterns() {
+  tr -d "\"" | tr -c "[:alnum:][:space:]:_.@-" "*"
+}
+
+# Lists the jobs of the units that the properties $1 of the unit $2 name.
+jobs_of_related() {
+  related=$(show "$1" "$2") || return
+  echo "$related" | quoted_names_as_patterns | xargs -r systemctl list-jobs --no-legend --full --
+}
+
+is_service_down() { # only in elb-presence@.service
+  activity=$(show ActiveState "$service") || return # only in elb-presence@.service
+  [ "$activity" != active ] # only in elb-presence@.service
+} # only in elb-presence@.service
+
+# A failed query does not count as a final stop.
+is_final_stop() {
+  own_job=$(systemctl list-jobs --no-legend "%n") || return
+  # shellcheck disable=SC2221,SC2222 # Each unit gets only one of the two equal patterns.
+  case $own_job in
+    *" restart "*) is_service_down ;; # only in elb-presence@.service
+    *" restart "*) false ;; # only in server-take-turns.conf
+    *) true ;;
+  esac
+}
+
+exit_if_final_stop() {
+  is_final_stop || return
+  : >"/run/rollcall-stop-$INVOCATION_ID"
+  exit 0
+}
+
+# Succeeds if the word $1 is in the list $2.
+is_among() {
+  case " $2 " in
+    *" $1 "*) true ;;
+    *) false ;;
+  esac
+}
+
+# The status is 9 after SIGKILL, and 143 if the program has exited in response to SIGTERM.
+was_killed() {
+  is_among "$(show ExecMainStatus "$1")" "9 143"
+}
+
+# Succeeds if the process of the unit $1 has exited successfully without being stopped. ExecMainCode=1 means a normal exit.
+is_finished_task() {
+  case $(show Restart "$1")/$(show Result "$1")/$(show ExecMainCode "$1") in
+    always/* | on-success/*) return 1 ;;
+    */success/1) ;;
+    *) return 1 ;;
+  esac
+  process_exited=$(show ExecMainExitTimestampMonotonic "$1")
+  unit_began_to_stop=$(show ActiveExitTimestampMonotonic "$1")
+  [ "$process_exited" -le "$unit_began_to_stop" ]
+}
+
+# Succeeds if the stop of the service will delete a runtime directory of the unit $1.
+would_lose_runtime_directory() {
+  [ "$(show RuntimeDirectoryPreserve "$service")" = no ] || return
+  for deleted in $(show RuntimeDirectory "$service"); do
+    for own in $(show RuntimeDirectory "$1"); do
+      case $own/ in
+        "$deleted"/*) return 0 ;;
+      esac
+    done
+  done
+  false
+}
+
+# A backend gets one early start, because more could exhaust its start limit.
+can_start_early() {
+  ! is_among "$1" "$started_early" || return
+  case $(show Type "$1")/$(show SubState "$1") in
+    oneshot/* | /*) return 1 ;;
+    */dead | */failed | */auto-restart*) ;;
+    *) return 1 ;;
+  esac
+  ! is_finished_task "$1" || return
+  ! would_lose_runtime_directory "$1" || return
+  blockers=$(jobs_of_related After,Conflicts,ConflictedBy "$1") || return
+  [ -z "$blockers" ]
+}
+
+# Prints the names of the backends that it has started.
+start_held_backends() {
+  jobs_of_related After "$service" | while read -r job unit type state; do
+    case $unit/$type/$state in
+      *.service/*start/waiting) ;;
+      *) continue ;;
+    esac
+    [ -n "$(show Job "$service")" ] || continue
+    can_start_early "$unit" || continue
+    # Somebody may have replaced the job since it was listed, for example with a stop.
+    [ "$(show Job "$unit")" = "$job" ] || continue
+    echo "starting $unit now, because it would stay down until $service has restarted" >&2
+    systemctl start --no-block --job-mode=ignore-dependencies -- "$unit" || continue
+    printf " %s" "$unit"
+  done
+}
+
+# The early start has used up the job of a backend. If the backend fails, this function queues one new start in the normal order.
+queue_failed_backends() {
+  for backend in $started_early; do
+    [ -n "$(show Job "$service")" ] || return
+    ! is_among "$backend" "$left_to_systemd" || continue
+    progress=$(show SubState "$backend")/$(show Job "$backend")
+    case $progress in
+      running/?* | failed/) left_to_systemd="$left_to_systemd $backend" ;;
+    esac
+    [ "$progress" = failed/ ] || continue
+    ! was_killed "$backend" || continue
+    echo "$backend has failed, and starts again when $service has stopped"
+    systemctl start --no-block --job-mode=ignore-requirements -- "$backend"
+  done
+}
+
+watch_wait() {
+  while [ -d "/proc/$MAINPID" ]; do
+    exit_if_final_stop
+    queue_failed_backends
+    started_early=$started_early$(start_held_backends)
+    sleep 1
+  done
+}
+
+grep -qs -e --take-turns "/proc/$MAINPID/cmdline" || exit 0
+exit_if_final_stop
+touch "/run/rollcall-restart-$INVOCATION_ID"
+
+# systemd sends SIGTERM when this script returns. The watcher must continue, because a stop can still replace the restart.
+trap "" TERM
+watch_wait &
