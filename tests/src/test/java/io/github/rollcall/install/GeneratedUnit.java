@@ -45,6 +45,7 @@ record GeneratedUnit(String example, Map<String, String> values, List<String> so
                     Map.of("@SERVICE@", "docker.service", "@DEFAULT_TTL@", "60"),
                     List.of("start-etcd-presence.sh", "hand-over.sh", "wait-for-old-keys.sh")));
 
+    private static final String NOTE = "# Generated from " + InlineScript.FOLDER + ": ";
     private static final Pattern COMMAND = Pattern.compile("(?m)^Exec\\w+=.*?'[^']*'(?: sh '[^']*')?");
     private static final Pattern QUOTED = Pattern.compile("'[^']*'");
 
@@ -63,18 +64,23 @@ record GeneratedUnit(String example, Map<String, String> values, List<String> so
     /** Returns the text of the file with the current scripts. */
     String generate() throws IOException {
         Iterator<InlineScript> scripts = scripts().iterator();
-        String text = COMMAND.matcher(Files.readString(path()))
+        String withoutNotes = Files.readString(path()).replaceAll(Pattern.quote(NOTE) + ".*\n", "");
+        String text = COMMAND.matcher(withoutNotes)
                 .replaceAll(command -> Matcher.quoteReplacement(fill(command.group(), scripts)));
         assertThat(scripts).as("sources without a command in %s", example).isExhausted();
         return text;
     }
 
     private String fill(String command, Iterator<InlineScript> scripts) {
-        return QUOTED.matcher(command).replaceAll(word -> {
+        List<String> names = new ArrayList<>();
+        String filled = QUOTED.matcher(command).replaceAll(word -> {
             assertThat(scripts).as("a source for each command in %s", example).hasNext();
+            InlineScript script = scripts.next();
+            names.add(script.name());
             // A script that is the argument of another script begins on a new line.
-            String opening = word.start() == command.indexOf('\'') ? "'" : "'\\\n  ";
-            return Matcher.quoteReplacement(opening + scripts.next().escaped() + "'");
+            String opening = names.size() == 1 ? "'" : "'\\\n  ";
+            return Matcher.quoteReplacement(opening + script.escaped() + "'");
         });
+        return NOTE + String.join(", ", names) + "\n" + filled;
     }
 }
