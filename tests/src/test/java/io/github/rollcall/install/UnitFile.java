@@ -35,12 +35,6 @@ public record UnitFile(String text) {
                 .toList();
     }
 
-    /** Returns the text that the shell of the last {@code ExecStop=} receives, except that its specifiers remain. */
-    public String lastStopScript() {
-        List<String> words = words("ExecStop");
-        return words.get(words.size() - 1).replace("%%", "%").replace("\\\\", "\\");
-    }
-
     /**
      * Returns the scripts in the lines of a setting as the shell receives them, except that the specifiers remain.
      *

@@ -13,12 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The rules of the watcher in {@code elb-presence@} and in the server's drop-in. {@link WatchedHost} explains the scenes, which
+ * The rules of the watchers in {@code elb-presence@} and in the server's drop-in. {@link StandInHost} explains the scenes, which
  * all begin with the held backend {@code app}. {@code HeldServicesBootTest} shows how systemd responds to the watcher.
  */
 @Tag("elb-presence")
 class UnitWatcherTest {
     private static final String TAKE_TURNS = "--take-turns";
+    private static final String OUTAGE = "state/second/.restarted-in-outage";
 
     @TempDir
     private Path folder;
@@ -132,6 +133,46 @@ class UnitWatcherTest {
 
         assertThat(result.marks()).isEqualTo(marks);
         assertThat(result.starts()).isEqualTo(starts);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # marks | pauses | starts      | scene
+            restart | 3      | 2 early app | then own SubState=stop-sigterm
+            restart | 4      | 3 early app | own SubState=start-pre then own SubState=start then own SubState=stop-sigterm
+            restart | 3      | 2 early app | own SubState=FAIL then own SubState=stop-sigterm
+            stop    | 1      | ''          | then own SubState=stop-sigterm, own Job=1 stop running
+            ''      | 1      | ''          | then own SubState=running
+            ''      | 1      | ''          | then own SubState=failed
+            ''      | 1      | ''          | then own InvocationID=b2
+            ''      | 1      | ''          | then own InvocationID=b2, own SubState=stop-sigterm
+            """)
+    void anInterruptedStartRunsTheSkippedWatcher(String marks, int pauses, String starts, String scene)
+            throws IOException {
+        for (WatchedHost host : bothUnits()) {
+            assertThat(host.watchStart(scene, OUTAGE)).as(host.own()).isEqualTo(new Result(starts, marks, pauses));
+        }
+    }
+
+    @Test
+    void aStartIsWatchedOnlyAfterAnOutage() throws IOException {
+        for (WatchedHost host : bothUnits()) {
+            assertThat(host.watchStart("then own SubState=stop-sigterm"))
+                    .as(host.own())
+                    .isEqualTo(new Result("", "", 0));
+        }
+    }
+
+    @Test
+    void aWatcherThatSystemdHasStartedIsNotRunAgain() throws IOException {
+        for (WatchedHost host : bothUnits()) {
+            assertThat(host.watchStart("own SubState=stop-sigterm", OUTAGE, "run/rollcall-restart-a1"))
+                    .as(host.own())
+                    .isEqualTo(new Result("", "restart", 0));
+        }
     }
 
     @Test
