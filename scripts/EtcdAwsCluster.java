@@ -14,6 +14,7 @@ import io.github.rollcall.etcdcluster.ClusterOptions;
 import io.github.rollcall.etcdcluster.EtcdClusterService;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.EtcdEnvironment;
+import io.github.rollcall.etcdcluster.MemberStart;
 import io.github.rollcall.etcdcluster.backup.BackupOptions;
 import io.github.rollcall.etcdcluster.backup.BackupService;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
@@ -95,6 +96,10 @@ class EtcdAwsCluster extends Tool {
 
         @Option(names = "--watch", description = "Run beside etcd: back up, remove dead members and defragment.")
         private boolean watch;
+
+        boolean isStart() {
+            return !(leave || promote || client || backup || listBackups || watch) && verifyBackup == null;
+        }
     }
 
     @Option(names = "--json", description = "With --list-backups, --verify-backup or --check, print JSON.")
@@ -163,22 +168,26 @@ class EtcdAwsCluster extends Tool {
             }
         }
         AwsClients clients = aws.clients(identity.metadata());
-        Optional<BackupStore> store = backups.store(clients);
-        if (store.isEmpty()) {
-            backups.warnAboutUnused(spec.commandLine().getParseResult().matchedOptionsSet().stream()
-                    .map(option -> option.longestName())
-                    .toList());
+        ClusterCommands commands = new ClusterCommands(
+                cluster, etcd, backups, identity, clients, environment(), dryRun ? Duration.ZERO : wait);
+        if (mode.isStart() && !cluster.isProxy() && !dryRun && !check.isRequested()) {
+            MemberStart.run(
+                    cluster,
+                    identity,
+                    () -> store(clients),
+                    me -> commands.service(me, stopOnSignals()),
+                    startup,
+                    output);
+            return ExitCode.OK;
         }
+        Optional<BackupStore> store = store(clients);
         check(store.isPresent() || !mode.backup, "--backup requires --backup-url");
         check(store.isPresent() || !mode.listBackups, "--list-backups requires --backup-url");
         check(store.isPresent() || mode.verifyBackup == null, "--verify-backup requires --backup-url");
         Mode what = mode.client ? Mode.CLIENT : mode.leave ? Mode.LEAVE : mode.promote ? Mode.PROMOTE : Mode.START;
-        ClusterCommands commands = new ClusterCommands(
-                cluster, etcd, backups, identity, clients, environment(), dryRun ? Duration.ZERO : wait);
         if (check.isRequested()) {
             return checkSetUp(new SetUpCheck(check, commands), what);
         }
-        store.ifPresent(found -> backups.checkPrefix(found, this::stopOnSignals));
         if (dryRun) {
             Log.of(name()).info("--dry-run does not test permissions for changes; use --check for that");
         }
@@ -196,11 +205,22 @@ class EtcdAwsCluster extends Tool {
             return service.dryRun(what, store.orElse(null));
         }
         if (output != null && !mode.leave && !mode.promote) {
-            // A member that is added but gets no parameters would never start.
             EtcdEnvironment.checkWritable(output);
         }
         service.run(what, startup, store.orElse(null)).writeTo(output);
         return ExitCode.OK;
+    }
+
+    private Optional<BackupStore> store(AwsClients clients) {
+        Optional<BackupStore> store = backups.store(clients);
+        if (store.isEmpty()) {
+            backups.warnAboutUnused(spec.commandLine().getParseResult().matchedOptionsSet().stream()
+                    .map(option -> option.longestName())
+                    .toList());
+        } else if (!check.isRequested()) {
+            backups.checkPrefix(store.get(), this::stopOnSignals);
+        }
+        return store;
     }
 
     private int checkSetUp(SetUpCheck setUp, Mode what) {

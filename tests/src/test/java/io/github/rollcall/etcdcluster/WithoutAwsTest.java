@@ -146,7 +146,8 @@ class WithoutAwsTest extends ClusterScene {
         shutdown.request("SIGTERM");
 
         try (ClusterJoiner joiner = new ClusterJoiner(Mode.START, observer(Purpose.START), null, null, shutdown)) {
-            assertThatThrownBy(joiner::run).hasMessageContaining("no further changes are made");
+            assertThatThrownBy(() -> joiner.run(DependencyRules.strict()))
+                    .hasMessageContaining("no further changes are made");
         }
     }
 

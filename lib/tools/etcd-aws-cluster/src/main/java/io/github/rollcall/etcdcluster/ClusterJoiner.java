@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcdcluster.DependencyRules.Dependency;
 import io.github.rollcall.etcdcluster.EtcdClusterService.Mode;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
@@ -68,7 +69,7 @@ final class ClusterJoiner implements AutoCloseable {
      *
      * @throws RollcallException if the node has to wait, is refused, or is stopped
      */
-    EtcdEnvironment run() {
+    EtcdEnvironment run(DependencyRules dependencies) {
         bootstrap.beginAttempt();
         admission.beginAttempt();
         if (mode == Mode.START) {
@@ -76,7 +77,7 @@ final class ClusterJoiner implements AutoCloseable {
         }
         try {
             while (!shutdown.isRequested()) {
-                Optional<EtcdEnvironment> result = observe().flatMap(view -> execute(view, decide(view)));
+                Optional<EtcdEnvironment> result = observe(dependencies).flatMap(view -> execute(view, decide(view)));
                 if (result.isPresent()) {
                     return result.get();
                 }
@@ -120,7 +121,7 @@ final class ClusterJoiner implements AutoCloseable {
         return restorer.elapsed();
     }
 
-    private Optional<ClusterView> observe() {
+    private Optional<ClusterView> observe(DependencyRules dependencies) {
         if (mode != Mode.START) {
             return Optional.of(observer.observe());
         }
@@ -128,6 +129,12 @@ final class ClusterJoiner implements AutoCloseable {
             age.reset();
             return observer.unprobed();
         });
+        if (unprobed.data().isInitialised()
+                && !dependencies.passes(Dependency.TOKEN, () -> StartRules.checkToken(unprobed))) {
+            // etcd ignores the token if it has data.
+            observer.options().token = ClusterOptions.FALLBACK_TOKEN;
+        }
+        dependencies.confirm(unprobed, observer.log());
         return bootstrap.prepare(bootstrap.observe(unprobed));
     }
 

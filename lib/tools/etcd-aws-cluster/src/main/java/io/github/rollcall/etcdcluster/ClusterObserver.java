@@ -34,6 +34,8 @@ record ClusterObserver(
     enum Purpose {
         /** A start needs the data directory. Without data, it also needs the group and EC2's state of every member. */
         START,
+        /** A start without the metadata service usually cannot read the group, so it also probes the members that its data lists. */
+        START_WITHOUT_METADATA,
         /** A task that concerns only this node's member works without the data directory and without AWS. */
         OWN_MEMBER,
         /** A task that concerns all members needs the group and EC2's state of every member. */
@@ -96,7 +98,7 @@ record ClusterObserver(
         try {
             return DataDirectory.read(options.dataDir(), options.walDir());
         } catch (RollcallException f) {
-            if (purpose == Purpose.START) {
+            if (purpose != Purpose.OWN_MEMBER) {
                 throw f;
             }
             // A node whose disk has failed is to be able to leave.
@@ -114,7 +116,8 @@ record ClusterObserver(
         // This node's own may run at other ports than the options have: its disk knows them.
         // A forced start must find the other members even if AWS is unreachable.
         boolean isForced = purpose == Purpose.START && ForcedStartRules.isForced(known);
-        Stream<EtcdMember> fromDisk = onDisk.stream().filter(m -> isForced || m.id() == data.memberId());
+        boolean probesAll = isForced || purpose == Purpose.START_WITHOUT_METADATA;
+        Stream<EtcdMember> fromDisk = onDisk.stream().filter(m -> probesAll || m.id() == data.memberId());
         Set<String> probed = found.stream().map(ProbeResult::peerUrl).collect(Collectors.toSet());
         List<Place> further = Stream.concat(listed(found), fromDisk)
                 .flatMap(m -> m.peerUrls().stream().filter(probed::add).map(url -> place(m, url)))

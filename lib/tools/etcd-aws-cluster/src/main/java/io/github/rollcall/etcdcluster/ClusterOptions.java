@@ -20,6 +20,8 @@ public final class ClusterOptions extends OptionGroup {
     private static final String PROXY_ASG = "PROXY_ASG";
 
     static final Path DEFAULT_DATA_DIR = Path.of("/var/lib/etcd");
+    static final int DEFAULT_MAX_MEMBERS = 7;
+    static final String FALLBACK_TOKEN = "etcd-cluster";
 
     @Option(
             names = "--asg",
@@ -82,7 +84,7 @@ public final class ClusterOptions extends OptionGroup {
             names = "--max-members",
             paramLabel = "N",
             description = "Maximum number of members (default: ${DEFAULT-VALUE}).")
-    int maxMembers = 7;
+    int maxMembers = DEFAULT_MAX_MEMBERS;
 
     @Option(names = "--learner", description = "Join as a learner; run --promote after etcd has started.")
     boolean learner;
@@ -162,7 +164,7 @@ public final class ClusterOptions extends OptionGroup {
 
     /** The token where the group has this name, which may be empty where it is not known. */
     String token(String group) {
-        return token != null ? token : group.isEmpty() ? "etcd-cluster" : group;
+        return token != null ? token : group.isEmpty() ? FALLBACK_TOKEN : group;
     }
 
     void check() {
@@ -175,11 +177,21 @@ public final class ClusterOptions extends OptionGroup {
         check(
                 clientPort != peerPort,
                 "--client-port and --peer-port are both " + peerPort + "; they must be different");
-        check(maxMembers >= 1, "--max-members is " + maxMembers + ": expected at least 1");
+        checkMaxMembers();
         check(
                 !peerTimeout.isZero() && peerTimeout.compareTo(LONGEST_PEER_TIMEOUT) <= 0,
                 "--peer-timeout is out of range: expected up to 5s, such as 2s");
         check((peerCert == null) == (peerKey == null), "--peer-cert and --peer-key must be used together");
+    }
+
+    void checkMaxMembers() {
+        check(maxMembers >= 1, "--max-members is " + maxMembers + ": expected at least 1");
+    }
+
+    void checkUsableWithoutStore() {
+        check(
+                !restore().needsStore(),
+                "--restore needs --backup-url or ROLLCALL_BACKUP_URL, which name the backup store");
     }
 
     Prober prober(EtcdOptions etcd) {

@@ -3,10 +3,10 @@ package io.github.rollcall.etcdcluster;
 import io.github.rollcall.ec2.InstanceIdentity;
 import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcdcluster.ClusterObserver.Purpose;
+import io.github.rollcall.etcdcluster.DependencyRules.Dependency;
 import io.github.rollcall.etcdcluster.Prober.Need;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
-import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
@@ -71,10 +71,14 @@ public record EtcdClusterService(
      * @return the parameters for etcd or etcdctl; no lines for {@link Mode#LEAVE} and {@link Mode#PROMOTE}
      */
     public EtcdEnvironment run(Mode mode, StartupPatience startup, @Nullable BackupStore store) {
+        return run(mode, startup, store, DependencyRules.strict());
+    }
+
+    EtcdEnvironment run(Mode mode, StartupPatience startup, @Nullable BackupStore store, DependencyRules dependencies) {
         Mode task = effective(mode);
         StartupPatience atBoot = task == Mode.START ? startup : new StartupPatience(Duration.ZERO);
-        return inBackground(task, store, (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
-                .untilDone(joiner::run, joiner::restoreTime));
+        return inBackground(task, store, dependencies, (log, joiner) -> new WaitPolicy(patience, atBoot, log, shutdown)
+                .untilDone(() -> joiner.run(dependencies), joiner::restoreTime));
     }
 
     /**
@@ -96,7 +100,7 @@ public record EtcdClusterService(
      * @return the exit code
      */
     public int dryRun(Mode mode, @Nullable BackupStore store) {
-        return inBackground(effective(mode), store, (log, joiner) -> {
+        return inBackground(effective(mode), store, DependencyRules.strict(), (log, joiner) -> {
             ClusterView view = joiner.inspect();
             Log.of(TOOL).info("probed the instances", "etcds", view.findings());
             Decision decision = joiner.decide(view);
@@ -114,17 +118,20 @@ public record EtcdClusterService(
         return new ClusterObserver(options, etcd.endpointsOfOption(), me, groups, prober, purpose, log);
     }
 
-    private <T> T inBackground(Mode mode, @Nullable BackupStore store, BiFunction<DecisionLog, ClusterJoiner, T> work) {
+    private <T> T inBackground(
+            Mode mode,
+            @Nullable BackupStore store,
+            DependencyRules dependencies,
+            BiFunction<DecisionLog, ClusterJoiner, T> work) {
         options.check();
-        if (mode == Mode.START && store == null && options.restore().needsStore()) {
-            throw new RollcallException(
-                    ExitCode.USAGE, "--restore needs --backup-url or ROLLCALL_BACKUP_URL, which name the backup store");
+        if (mode == Mode.START && store == null && !dependencies.hasFailed(Dependency.BACKUPS)) {
+            dependencies.passes(Dependency.BACKUPS, options::checkUsableWithoutStore);
         }
         etcd.login();
         return Stoppable.get(TOOL, shutdown, ": nothing is printed; the next start continues the work", () -> {
             // Close the connections first: an exiting JVM waits 0.3 s for threads that are blocked on the network.
             try (Prober prober = options.prober(etcd, mode == Mode.CLIENT ? Need.MEMBER_LIST : Need.STATUS)) {
-                ClusterObserver observer = observer(prober, purpose(mode));
+                ClusterObserver observer = observer(prober, purpose(mode, dependencies));
                 try (ClusterJoiner joiner = new ClusterJoiner(mode, observer, etcd, store, shutdown)) {
                     return work.apply(observer.log(), joiner);
                 }
@@ -132,9 +139,9 @@ public record EtcdClusterService(
         });
     }
 
-    private static Purpose purpose(Mode mode) {
+    private static Purpose purpose(Mode mode, DependencyRules dependencies) {
         return switch (mode) {
-            case START -> Purpose.START;
+            case START -> dependencies.hasFailed(Dependency.METADATA) ? Purpose.START_WITHOUT_METADATA : Purpose.START;
             case LEAVE, PROMOTE -> Purpose.OWN_MEMBER;
             case CLIENT -> Purpose.ALL_MEMBERS;
         };

@@ -20,11 +20,15 @@ final class StartRules {
 
     static Decision decide(ClusterView view) {
         // An unprintable token must be reported before any member is changed.
-        EtcdEnvironment.checkPrintable("ETCD_INITIAL_CLUSTER_TOKEN=" + view.token());
+        checkToken(view);
         if (view.data().isInitialised()) {
             return ForcedStartRules.refusal(view).orElseGet(() -> new RestartRules(view).decide());
         }
         return misplacedData(view).orElseGet(() -> withoutData(view));
+    }
+
+    static void checkToken(ClusterView view) {
+        EtcdEnvironment.checkPrintable("ETCD_INITIAL_CLUSTER_TOKEN=" + view.token());
     }
 
     private static Decision withoutData(ClusterView view) {

@@ -5,6 +5,8 @@
  *
  * <ul>
  *   <li>Whether a node founds, joins, restarts or waits: {@code StartRules}. Tested by {@code VerdictTableTest}.
+ *   <li>Only a member with its own data starts despite broken backup settings or without the metadata service:
+ *       {@code DependencyRules}. Tested by {@code DependencyRulesTest}, {@code BrokenSettingsTest}.
  *   <li>A cluster is founded only after every instance confirms that it has no data: {@code BootstrapRules}. Tested by
  *       {@code BootstrapRulesTest}.
  *   <li>A leftover {@code ETCD_FORCE_NEW_CLUSTER} does not remove a working quorum: {@code ForcedStartRules}. Tested by
