@@ -130,6 +130,31 @@ class CronCheckTest {
     }
 
     @Test
+    void aGroupWithoutGraceIsAWarningOfTheCheckAndCausesNoMail() {
+        S3StoreTest.S3.createBucket(request -> request.bucket(bucket));
+        String slots = "--store=s3://" + bucket + "/cron --job=report --slot=1h ";
+
+        for (String line : List.of("asg self true", "asg self", slots + "asg " + group.name() + " true")) {
+            CheckReport report = CheckReport.of(check(group.master(), line).run());
+
+            assertThat(report.exit()).isZero();
+            assertThat(report.row("--grace").result()).isEqualTo("warning");
+            assertThat(report.row("--grace").remedy()).contains("--grace");
+            assertThat(report.row("--grace").remedy().contains("--job")).isEqualTo(!line.startsWith(slots));
+        }
+        for (String line : List.of(slots + "--grace=2m asg self true", "elb " + moto.classic() + " true")) {
+            assertThat(check(group.master(), line).run().out())
+                    .contains("membership")
+                    .doesNotContain("--grace");
+        }
+        InProcess.Run job = Workers.on(group.master(), iam.url())
+                .args("asg", "self", "true")
+                .run();
+        assertThat(job.exit()).isZero();
+        assertThat(job.out() + job.err()).isEmpty();
+    }
+
+    @Test
     void aDerivedNameThatMayContainASecretIsNotShown() {
         CheckReport report = CheckReport.of(
                 check(group.master(), "--store=s3://" + bucket + "/cron --slot=1h asg self KEY=a/secret true")

@@ -11,6 +11,7 @@ import io.github.rollcall.clustercron.internal.check.FleetChecks;
 import io.github.rollcall.clustercron.internal.check.JobCommandCheck;
 import io.github.rollcall.clustercron.internal.check.TimeZoneCheck;
 import io.github.rollcall.clustercron.internal.election.CacheSettings;
+import io.github.rollcall.clustercron.internal.election.Fleet;
 import io.github.rollcall.clustercron.internal.jobs.Expectation;
 import io.github.rollcall.clustercron.internal.run.DurationText;
 import io.github.rollcall.clustercron.internal.run.Slot;
@@ -62,6 +63,9 @@ public final class CronCheck {
             Fact<InstanceIdentity> self = MetadataChecks.instance(list, identity);
             Fact<AwsClients> aws = AwsChecks.accountFor(list, clients, self);
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
+            if (cron.fleet().kind() == Fleet.Kind.asg && cron.grace == null) {
+                list.report("--grace", missingGrace());
+            }
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
             if (!job.command().words().isEmpty()) {
                 JobCommandCheck.ofHome(cron.variables()).ifPresent(finding -> list.report("HOME", finding));
@@ -83,6 +87,14 @@ public final class CronCheck {
             }
             ping.ifPresent(finding -> list.report("ping", finding));
         });
+    }
+
+    /** A group can report an instance as in service before its user data has run. A load balancer waits for a health check. */
+    private Finding missingGrace() {
+        return Finding.warning(
+                "a new instance can become the master before it has its crontab or timer, and then no node runs the job",
+                (cron.slot == null ? "add --job, --slot, --grace and a store" : "add --grace")
+                        + ", so that another node runs the job in that case");
     }
 
     /** This is not a warning, because it is the default, and the check cannot see the rest of the crontab line. */
