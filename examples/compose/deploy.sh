@@ -8,6 +8,10 @@
 # shellcheck disable=SC2086
 set -eu
 
+newline='
+'
+refusals=docs/etcd-presence-reference.md#if-a-deployment-is-refused
+
 usage() {
   cat <<'END'
 Usage: deploy.sh SERVICE
@@ -455,148 +459,180 @@ to run it, use the same COMPOSE_ variables with: docker compose run --rm --no-de
   done
 }
 
-case ${1:-} in -h | --help) usage && exit ;; esac
-[ $# -eq 1 ] || fail "usage: deploy.sh SERVICE" 64
-service=$1
-join=${JOIN_SECONDS:-60}
-drain=${DRAIN_SECONDS:-30}
-case $join$drain in
-  *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
-esac
-verify=${VERIFY_TRAFFIC:-yes}
-case $verify in yes | no) ;; *) fail "VERIFY_TRAFFIC must be yes or no" 64 ;; esac
+main() {
+  read_arguments "$@"
+  report_interruptions
+  find_and_lock_service
+  check_before_changes
+  record_or_resume
+  start_new_replicas
+  refuse_shared_marker
+  await_new_replicas
+  drain_old_replicas
+  remove_old_replicas
+}
 
-newline='
-'
-refusals=docs/etcd-presence-reference.md#if-a-deployment-is-refused
-unfinished="the deployment is unfinished: docker compose ps shows which replicas are unhealthy; run deploy.sh $service again"
-sleeper=
-trap '[ -z "$sleeper" ] || kill "$sleeper" 2>/dev/null || true; say "$unfinished"' EXIT
-trap 'exit 129' HUP
-trap 'exit 130' INT
-trap 'exit 143' TERM
-
-old=$(docker compose ps --quiet "$service")
-[ -n "$old" ] || fail "$service is not running; if you started it with -p, set COMPOSE_PROJECT_NAME; \
-otherwise start it with docker compose up -d and your usual options"
-set -- $old
-project=$(label project "$1")
-record=${project}_${service}_deploying
-
-# Two deployments at once would each take the other's new replicas for old ones.
-lock=${TMPDIR:-/tmp}/$record.lock
-[ -e "$lock" ] || (umask 022 && set -C && : >"$lock") 2>/dev/null || true
-if [ ! -r "$lock" ]; then
-  say "warning: cannot open $lock; make sure that no other deployment of $service runs"
-elif command -v flock >/dev/null; then
-  exec 9<"$lock"
-  flock -n 9 || { say "waiting for another deployment of $service" && flock 9; }
-  old=$(docker compose ps --quiet "$service")
-fi
-
-# A Compose that is too old for the preview may not know this option either.
-no_pull="--pull never"
-refuse_if_compose_would_stop_anything
-warn_about_skipped_jobs
-working_caller=
-instance=
-new=
-if needs_verification $old; then
-  ask_aws
-  case $verdict in
-    unverified) say "warning: this deployment may continue even if the new replicas get no traffic: $reason" ;;
-    failing) say "warning: this deployment may be rolled back, because the health in AWS is unknown: $reason" ;;
+read_arguments() {
+  case ${1:-} in -h | --help) usage && exit ;; esac
+  [ $# -eq 1 ] || fail "usage: deploy.sh SERVICE" 64
+  service=$1
+  join=${JOIN_SECONDS:-60}
+  drain=${DRAIN_SECONDS:-30}
+  case $join$drain in
+    *[!0-9]*) fail "JOIN_SECONDS and DRAIN_SECONDS must be whole numbers" 64 ;;
   esac
-fi
+  verify=${VERIFY_TRAFFIC:-yes}
+  case $verify in yes | no) ;; *) fail "VERIFY_TRAFFIC must be yes or no" 64 ;; esac
+}
+
+report_interruptions() {
+  unfinished="the deployment is unfinished: docker compose ps shows which replicas are unhealthy; run deploy.sh $service again"
+  sleeper=
+  trap '[ -z "$sleeper" ] || kill "$sleeper" 2>/dev/null || true; say "$unfinished"' EXIT
+  trap 'exit 129' HUP
+  trap 'exit 130' INT
+  trap 'exit 143' TERM
+}
+
+find_and_lock_service() {
+  old=$(docker compose ps --quiet "$service")
+  [ -n "$old" ] || fail "$service is not running; if you started it with -p, set COMPOSE_PROJECT_NAME; \
+otherwise start it with docker compose up -d and your usual options"
+  set -- $old
+  project=$(label project "$1")
+  record=${project}_${service}_deploying
+
+  # Two deployments at once would each take the other's new replicas for old ones.
+  lock=${TMPDIR:-/tmp}/$record.lock
+  [ -e "$lock" ] || (umask 022 && set -C && : >"$lock") 2>/dev/null || true
+  if [ ! -r "$lock" ]; then
+    say "warning: cannot open $lock; make sure that no other deployment of $service runs"
+  elif command -v flock >/dev/null; then
+    exec 9<"$lock"
+    flock -n 9 || { say "waiting for another deployment of $service" && flock 9; }
+    old=$(docker compose ps --quiet "$service")
+  fi
+}
+
+check_before_changes() {
+  # A Compose that is too old for the preview may not know this option either.
+  no_pull="--pull never"
+  refuse_if_compose_would_stop_anything
+  warn_about_skipped_jobs
+  working_caller=
+  instance=
+  new=
+  if needs_verification $old; then
+    ask_aws
+    case $verdict in
+      unverified) say "warning: this deployment may continue even if the new replicas get no traffic: $reason" ;;
+      failing) say "warning: this deployment may be rolled back, because the health in AWS is unknown: $reason" ;;
+    esac
+  fi
+}
 
 # The labels of an empty volume record how many replicas the service had, and which. The record applies while one of
 # them runs, so it does not outlive docker compose down.
-recorded=$(docker volume ls --filter "label=rollcall.deploying=$record" --format '{{.Label "rollcall.replicas"}}')
-is_resumed=
-for container in $recorded; do
-  case $old in *"$container"*) is_resumed=yes ;; esac
-done
-if [ -n "$is_resumed" ]; then
-  say "continuing an unfinished deployment of $(echo $recorded | wc -w) replicas"
-else
-  [ -z "$recorded" ] || remove_record
-  recorded=$(echo $old | xargs)
-  docker volume create --label "rollcall.deploying=$record" --label "rollcall.replicas=$recorded" "$record" >/dev/null
-fi
-replicas=$(($(echo $recorded | wc -w)))
+record_or_resume() {
+  recorded=$(docker volume ls --filter "label=rollcall.deploying=$record" --format '{{.Label "rollcall.replicas"}}')
+  is_resumed=
+  for container in $recorded; do
+    case $old in *"$container"*) is_resumed=yes ;; esac
+  done
+  if [ -n "$is_resumed" ]; then
+    say "continuing an unfinished deployment of $(echo $recorded | wc -w) replicas"
+  else
+    [ -z "$recorded" ] || remove_record
+    recorded=$(echo $old | xargs)
+    docker volume create --label "rollcall.deploying=$record" --label "rollcall.replicas=$recorded" "$record" >/dev/null
+  fi
+  replicas=$(($(echo $recorded | wc -w)))
 
-# The replicas of an unfinished deployment may be outdated, so they are replaced too. The recorded replicas are removed last.
-first=
-last=
-for container in $old; do
-  case $recorded in
-    *"$container"*) last="$last $container" ;;
-    *) first="$first $container" ;;
-  esac
-done
-old=$first$last
+  # The replicas of an unfinished deployment may be outdated, so they are replaced too. The recorded replicas are removed last.
+  first=
+  last=
+  for container in $old; do
+    case $recorded in
+      *"$container"*) last="$last $container" ;;
+      *) first="$first $container" ;;
+    esac
+  done
+  old=$first$last
+}
 
-# Compose would start a stopped replica again with its old configuration.
-docker compose rm --force "$service"
-# This list also has the containers of docker compose run, which are left alone.
-before=$(docker compose ps --all --quiet "$service")
-marked=
-failed=
-# The new replicas start only after their files have been compared. Until then, an orphan may be a service of a missing file.
-scale_up env COMPOSE_REMOVE_ORPHANS=false COMPOSE_IGNORE_ORPHANS=true docker compose up --no-start
-if [ -n "$new" ]; then
-  require_same_files config_files COMPOSE_FILE
-  require_same_files environment_file COMPOSE_ENV_FILES .env
-  warn_about_gained_override
-fi
-# The first command has built or pulled the image.
-scale_up docker compose up --detach --no-build $no_pull
+start_new_replicas() {
+  # Compose would start a stopped replica again with its old configuration.
+  docker compose rm --force "$service"
+  # This list also has the containers of docker compose run, which are left alone.
+  before=$(docker compose ps --all --quiet "$service")
+  marked=
+  failed=
+  # The new replicas start only after their files have been compared. Until then, an orphan may be a service of a missing file.
+  scale_up env COMPOSE_REMOVE_ORPHANS=false COMPOSE_IGNORE_ORPHANS=true docker compose up --no-start
+  if [ -n "$new" ]; then
+    require_same_files config_files COMPOSE_FILE
+    require_same_files environment_file COMPOSE_ENV_FILES .env
+    warn_about_gained_override
+  fi
+  # The first command has built or pulled the image.
+  scale_up docker compose up --detach --no-build $no_pull
+}
 
 # If an old and a new replica share /dev/shm, the marker would withdraw both.
-is_shared=
-probe=/dev/shm/deploying-$$
-for container in $old; do docker exec "$container" touch "$probe" 2>/dev/null || true; done
-for container in $new; do
-  if docker exec "$container" sh -c "test -e $probe" 2>/dev/null; then is_shared=yes; fi
-done
-for container in $old; do docker exec "$container" rm -f "$probe" >/dev/null 2>&1 || true; done
-[ -z "$is_shared" ] || roll_back "old and new replicas share /dev/shm: remove that mount or the ipc setting" 78
+refuse_shared_marker() {
+  is_shared=
+  probe=/dev/shm/deploying-$$
+  for container in $old; do docker exec "$container" touch "$probe" 2>/dev/null || true; done
+  for container in $new; do
+    if docker exec "$container" sh -c "test -e $probe" 2>/dev/null; then is_shared=yes; fi
+  done
+  for container in $old; do docker exec "$container" rm -f "$probe" >/dev/null 2>&1 || true; done
+  [ -z "$is_shared" ] || roll_back "old and new replicas share /dev/shm: remove that mount or the ipc setting" 78
+}
 
-require_new_replicas
-pause "$join"
-require_new_replicas
-if needs_verification $new; then await_traffic; fi
+await_new_replicas() {
+  require_new_replicas
+  pause "$join"
+  require_new_replicas
+  if needs_verification $new; then await_traffic; fi
+}
 
 # etcd-presence withdraws a replica when it turns unhealthy. The replica keeps serving the requests that still arrive.
 # A replica that crashes loses its marker, so the marker is set in every round. A replica that is down needs none.
-marked=$old
-waited=0
-while :; do
-  announced=
-  for container in $old; do
-    inspect "$container"
-    if [ "$health" != down ] && ! docker exec "$container" touch /dev/shm/draining; then
+drain_old_replicas() {
+  marked=$old
+  waited=0
+  while :; do
+    announced=
+    for container in $old; do
       inspect "$container"
-      [ "$health" != healthy ] || roll_back "cannot create /dev/shm/draining in $container"
-    fi
-    case $health in healthy | failing) announced=$container ;; esac
+      if [ "$health" != down ] && ! docker exec "$container" touch /dev/shm/draining; then
+        inspect "$container"
+        [ "$health" != healthy ] || roll_back "cannot create /dev/shm/draining in $container"
+      fi
+      case $health in healthy | failing) announced=$container ;; esac
+    done
+    [ -n "$announced" ] || break
+    waited=$((waited + 1))
+    [ "$waited" -le 300 ] || roll_back "$announced is still healthy; its health check must test /dev/shm/draining"
+    pause 1
+    require_new_replicas
   done
-  [ -n "$announced" ] || break
-  waited=$((waited + 1))
-  [ "$waited" -le 300 ] || roll_back "$announced is still healthy; its health check must test /dev/shm/draining"
-  pause 1
-  require_new_replicas
-done
-pause "$drain"
+  pause "$drain"
+}
 
 # The recorded replicas must outlive the others, or a second run could not know the number of replicas.
-for container in $old; do
-  require_new_replicas
-  docker stop "$container"
-  docker rm "$container" >/dev/null
-  old=${old#*"$container"}
-  marked=$old
-done
-remove_record
-all_serve $new || fail "a new replica became unhealthy after the old replicas were removed; see docker compose ps"
-trap - EXIT
+remove_old_replicas() {
+  for container in $old; do
+    require_new_replicas
+    docker stop "$container"
+    docker rm "$container" >/dev/null
+    old=${old#*"$container"}
+    marked=$old
+  done
+  remove_record
+  all_serve $new || fail "a new replica became unhealthy after the old replicas were removed; see docker compose ps"
+  trap - EXIT
+}
+
+main "$@"
