@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
             "  etcd-presence --all --check",
             "  etcd-presence --container web --status",
             "  etcd-presence --all --announce --dns svc.example.com",
-            "  docker run -d -p 20000-20099:80 --label rollcall.announce=alb/us-east-1/api/multiple IMAGE"
+            "  docker run -d -p 21200-21299:80 --label rollcall.announce=alb/us-east-1/api/multiple IMAGE"
         })
 class EtcdPresence extends Tool {
     @Mixin

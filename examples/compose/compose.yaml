@@ -13,14 +13,14 @@
 #
 # If you start the service with -f or --env-file, first read docs/etcd-presence-reference.md#if-a-deployment-is-refused
 #
-# The instance's security group must allow the load balancer on ports 20000 to 20099.
+# The instance's security group must allow the load balancer on ports 21200 to 21299.
 services:
   api:
     image: nginx:stable-alpine
     # Docker picks a free port of this range for each replica. Give each service its own range below 32768, so that a
     # port that is still registered cannot pass to another service.
     ports:
-      - "20000-20099:80"
+      - "21200-21299:80"
     labels:
       rollcall.80.announce: alb/us-east-1/api/multiple
     # A replica is announced only while this check succeeds. Its DNS name is api.svc.example.com.

@@ -102,7 +102,7 @@ final class RegistryParts {
         Commands.Job daemon = commands.start(first, jbang + " etcd-presence --all --announce", "etcd-presence: ready");
         commands.run(
                 first,
-                "docker run -d --name cart -p 20000-20099:80 --label rollcall.announce=alb/" + Moto.REGION
+                "docker run -d --name cart -p 21200-21299:80 --label rollcall.announce=alb/" + Moto.REGION
                         + "/cart/multiple \\\n    " + DockerServer.IMAGE + " /bin/busybox httpd -f");
         Commands.await("the container's target", () -> fleet.isRegistered("tg/cart", first));
         page.table(fleet.table());

@@ -96,14 +96,14 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
         assertThat(etcd().all("/skydns/com/example/" + own + "/api/")).hasSize(2);
 
         ComposeProject.buildImage(daemon, folder, "second");
-        shop.override("ports: !override ['20000-20099:80']");
+        shop.override("ports: !override ['21200-21299:80']");
         ToolRunner.Run deployment = deploy(shop);
         int count = traffic.responses().size();
         await().until(() -> traffic.responses().size() > count + 4);
 
         assertThat(deployment.exit()).as("%s", deployment).isZero();
         assertThat(ComposeProject.messages(deployment)).noneMatch(message -> message.contains("warning"));
-        assertThat(etcd().all(path + "/").keySet()).hasSize(2).allMatch(key -> key.matches(".*:200\\d\\d"));
+        assertThat(etcd().all(path + "/").keySet()).hasSize(2).allMatch(key -> key.matches(".*:212\\d\\d"));
         assertThat(traffic.responses()).doesNotContain(Traffic.FAILED).endsWith("second", "second", "second");
         assertThat(daemon.docker("ps", "-a", "--format", "{{.Names}}", "--filter", "label=com.docker.compose.project")
                         .lines())
@@ -115,13 +115,13 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
     @Tag(Tier.LONG)
     void aRangeIsReusedAndAFullRangeKeepsTheOldReplicas() throws IOException {
         ComposeProject shop = project("shop");
-        shop.override("ports: !override ['20000-20002:80']");
+        shop.override("ports: !override ['21200-21202:80']");
         presence();
         Traffic traffic = serving(shop);
 
         assertThat(deploy(shop).err()).contains("could not be started", "the old replicas still serve");
 
-        shop.override("ports: !override ['20000-20003:80']");
+        shop.override("ports: !override ['21200-21203:80']");
         for (String release : List.of("second", "third")) {
             ComposeProject.buildImage(daemon, folder, release);
             ToolRunner.Run deployment = deploy(shop);

@@ -32,7 +32,7 @@ class ContainerTrafficBench extends ComposeScene {
         hosts.forEach(host -> guide.save(host, "name: shop", "compose.yaml"));
         onAll(
                 hosts,
-                "sed -i 's/20000-20099/8080/; s/replicas: 2/replicas: 1/' compose.yaml; docker compose up --detach --wait");
+                "sed -i 's/21200-21299/8080/; s/replicas: 2/replicas: 1/' compose.yaml; docker compose up --detach --wait");
         playEvents(new SetUp("fixed ports", () -> fixed, "docker compose up --detach --wait --force-recreate"));
         onAll(hosts, "docker compose down");
 

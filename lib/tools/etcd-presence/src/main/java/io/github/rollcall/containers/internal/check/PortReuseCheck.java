@@ -70,7 +70,7 @@ public final class PortReuseCheck {
                 : Finding.warning(
                         "after a restart, Docker can give a port of %.200s to another service, which then gets its requests: %.200s"
                                 .formatted(String.join(", ", endangered), String.join(", ", rivals)),
-                        "give each announced service its own range of host ports below 32768, such as 20000-20099:80;"
+                        "give each announced service its own range of host ports below 32768, such as 21200-21299:80;"
                                 + " first allow the range in the security group; see docs/etcd-presence-reference.md#announced-ports");
     }
 
