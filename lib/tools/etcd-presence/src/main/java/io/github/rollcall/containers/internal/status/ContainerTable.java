@@ -38,13 +38,18 @@ public final class ContainerTable {
             }
         }
         for (ContainerTargets container : containers) {
+            // Docker lists no ports for a restarting container, so its labels would seem to be wrong.
+            if (container.publication().container().state().equals("restarting")) {
+                addIfMissing(container.name(), "the container is restarting");
+                continue;
+            }
             container
                     .publication()
                     .problems()
                     .forEach(problem -> rows.add(Row.notAnnounced(container.name(), problem)));
             addIfMissing(container.name(), "the container has no target");
         }
-        names.forEach(name -> addIfMissing(name, "the container is not running"));
+        names.forEach(name -> addIfMissing(name, "no running container has this name"));
         rows.sort(Comparator.comparing(Row::container).thenComparing(Row::balancer));
     }
 
