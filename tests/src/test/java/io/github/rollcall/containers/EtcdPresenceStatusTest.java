@@ -48,7 +48,7 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
         assertThat(JsonParser.parseString(status("--json").out()))
                 .isEqualTo(JsonParser.parseString(
                         """
-                        [{container: '%s', loadBalancer: '', member: '', health: 'not announced', description: 'the container is not running'},
+                        [{container: '%s', loadBalancer: '', member: '', health: 'not announced', description: 'no running container has this name'},
                          {container: '%s', loadBalancer: '%s', member: 'i-1:%s', health: 'out of service', description: 'Target.Timeout'}]
                         """
                                 .formatted(db, web, group, port)));
@@ -131,5 +131,19 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
         container(web, "-p", "80", "--label", "rollcall.announce=route53/us-east-1/" + zone + "/" + name + "/multiple");
 
         assertResult(status(), 0, "10.0.1.7 listed");
+    }
+
+    @Test
+    void aMissingTargetIsAMistakeIfTheOldReplicaHasAFixedPort() {
+        String old = container(web, "-p", "21199:80");
+        container(
+                db,
+                "-p",
+                "80",
+                "--label",
+                "rollcall.announce=alb/us-east-1/admim/multiple,elb/us-east-1/admim/multiple");
+        aws.refuse("DescribeInstanceHealth", AwsProxy.ALWAYS);
+
+        assertResult(status("--replaces", old), 14, "has a mistake: alb/us-east-1/admim: the load balancer or");
     }
 }

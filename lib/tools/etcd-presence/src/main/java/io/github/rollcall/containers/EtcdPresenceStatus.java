@@ -2,6 +2,7 @@ package io.github.rollcall.containers;
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.containers.internal.docker.DockerNetwork;
+import io.github.rollcall.containers.internal.docker.HostPortRange;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.containers.internal.rules.Discovery;
@@ -76,9 +77,14 @@ public final class EtcdPresenceStatus {
      * @throws RollcallException if Docker or the metadata service cannot be read
      */
     public int judgeReplacement(PrintStream out, List<String> oldIds) {
-        ReplacementReport report = ReplacementReport.read(aws, containers(), oldIds);
+        ReplacementReport report = ReplacementReport.read(aws, containers(), oldIds, this::fixedPorts);
         out.println(report.reason());
         return report.exitCode();
+    }
+
+    private Set<Integer> fixedPorts(String id) {
+        return docker.inspect(id, json -> HostPortRange.fixedPorts(json.at("/HostConfig/PortBindings")))
+                .orElse(Set.of());
     }
 
     private List<ContainerTargets> containers() {

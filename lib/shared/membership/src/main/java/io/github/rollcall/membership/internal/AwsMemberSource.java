@@ -38,9 +38,7 @@ public final class AwsMemberSource implements MemberSource {
     @Override
     public Optional<LoadBalancer> find(BalancerKey key) {
         if (key.type() == BalancerType.ELB) {
-            ElasticLoadBalancingClient client = classic.computeIfAbsent(
-                    key.region(), region -> aws.client(ElasticLoadBalancingClient.builder(), region));
-            return Optional.of(new ClassicLoadBalancer(client, key.name()));
+            return Optional.of(new ClassicLoadBalancer(classic(key), key.name()));
         }
         ElasticLoadBalancingV2Client client = targetGroups.computeIfAbsent(
                 key.region(), region -> aws.client(ElasticLoadBalancingV2Client.builder(), region));
@@ -64,6 +62,21 @@ public final class AwsMemberSource implements MemberSource {
     @Override
     public boolean isInSync(BalancerKey name, String changeId) {
         return Route53Reads.isInSync(route53(name), changeId);
+    }
+
+    @Override
+    public boolean exists(BalancerKey key) {
+        if (key.type() != BalancerType.ELB) {
+            return find(key).isPresent();
+        }
+        return ifFound(() -> AwsErrors.translate(
+                        () -> classic(key).describeLoadBalancers(r -> r.loadBalancerNames(key.name()))))
+                .isPresent();
+    }
+
+    private ElasticLoadBalancingClient classic(BalancerKey key) {
+        return classic.computeIfAbsent(
+                key.region(), region -> aws.client(ElasticLoadBalancingClient.builder(), region));
     }
 
     private Route53Client route53(BalancerKey name) {

@@ -14,11 +14,18 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 /** The result of one attempt to read a member's health. */
 @NullMarked
 public sealed interface MemberReading {
+    String MISSING = "the load balancer or hosted zone does not exist";
+
     /** AWS has reported the health. */
     record Known(MemberHealth health) implements MemberReading {}
 
     /** The request has failed, or the load balancer does not exist. */
     record Unknown(RollcallException failure) implements MemberReading {
+        /** Returns true if AWS has responded that the load balancer does not exist. */
+        public boolean isMissing() {
+            return MISSING.equals(failure.problem());
+        }
+
         /** Returns true if the request was throttled or got a server error. Both prove that there is a route to AWS. */
         public boolean isServerFailure() {
             return AwsErrors.isThrottling(failure)
@@ -26,16 +33,18 @@ public sealed interface MemberReading {
         }
     }
 
+    /** Returns the reading of a load balancer that does not exist. */
+    static Unknown missing() {
+        return new Unknown(RollcallException.withRemedy(
+                ExitCode.CONFIG, MISSING, "check the name, the region and the AWS account", null));
+    }
+
     /** Reads members of one load balancer, and returns the results in the same order. */
     static List<MemberReading> of(MemberSource source, BalancerKey key, List<Member> members) {
         try {
             List<MemberHealth> health = new MemberReader(source, key, members, new HashSet<>())
                     .read()
-                    .orElseThrow(() -> RollcallException.withRemedy(
-                            ExitCode.CONFIG,
-                            "the load balancer or hosted zone does not exist",
-                            "check the name, the region and the AWS account",
-                            null));
+                    .orElseThrow(() -> missing().failure());
             return health.stream().<MemberReading>map(Known::new).toList();
         } catch (RollcallException e) {
             return members.stream().<MemberReading>map(member -> new Unknown(e)).toList();

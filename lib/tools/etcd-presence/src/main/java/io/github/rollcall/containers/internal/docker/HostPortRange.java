@@ -1,8 +1,10 @@
 package io.github.rollcall.containers.internal.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** The host ports from which Docker chooses one for a container's port at each start. A fixed port is a range of one. */
@@ -26,6 +28,15 @@ public record HostPortRange(int first, int last) {
             }
         }
         return EPHEMERAL;
+    }
+
+    /** Returns the host ports that a container's {@code HostConfig.PortBindings} name without a range. */
+    public static Set<Integer> fixedPorts(JsonNode portBindings) {
+        return portBindings.findValuesAsText("HostPort").stream()
+                .map(NAMED::matcher)
+                .filter(named -> named.matches() && named.group(2) == null)
+                .map(named -> Integer.valueOf(named.group(1)))
+                .collect(Collectors.toSet());
     }
 
     public boolean overlaps(HostPortRange other) {

@@ -28,6 +28,7 @@ public final class LabelNames {
                 || name.equals(COMPOSE_SERVICE)
                 || name.equals(COMPOSE_PROJECT)
                 || name.equals(COMPOSE_ONE_OFF)
+                || name.endsWith(".announce")
                 || looksLikeOurs(name);
     }
 }

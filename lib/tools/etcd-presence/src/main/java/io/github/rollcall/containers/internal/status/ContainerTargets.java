@@ -1,16 +1,21 @@
 package io.github.rollcall.containers.internal.status;
 
+import io.github.rollcall.containers.internal.docker.LabelNames;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.rules.Announcement;
 import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.Host;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.BalancerType;
 import io.github.rollcall.membership.ConfigPath;
+import io.github.rollcall.tool.Printable;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
 public record ContainerTargets(Publication publication, Set<String> hostAddresses) {
     private static final Pattern PATH_IN_LABEL =
             Pattern.compile("(?:^|[,\\s])((?:/[\\w.-]+){1,16}?)/(?:alb|elb|route53)/");
+    private static final Pattern TARGET = Pattern.compile("(alb|elb|route53)/[^\\s,]+/(multiple|single)");
 
     /** Returns the given options, completed with the path in the container's labels and with its networks. */
     public static Discovery discovery(Discovery given, ListedContainer container) {
@@ -53,6 +59,31 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
     /** Returns true if a label names the load balancer, even if that label yields no member. */
     boolean mentions(String balancer) {
         return labelValues(publication.container().listed()).anyMatch(value -> value.contains(balancer + "/"));
+    }
+
+    boolean announces(String balancer) {
+        return publication.announcements().stream()
+                .anyMatch(one -> one.balancerName().equals(balancer));
+    }
+
+    /**
+     * Returns a sentence for each label or target that asks for traffic and is ignored. The key names the label and the target.
+     * An unknown host address is left out, because the daemon may know it.
+     */
+    Map<String, String> ignoredTargets() {
+        Map<String, String> ignored = new TreeMap<>();
+        publication.container().listed().labels().forEach((name, value) -> {
+            String label = "label " + Printable.quote(name);
+            boolean namesTarget = TARGET.matcher(name + " " + value).find();
+            if (namesTarget && !LabelNames.looksLikeOurs(name)) {
+                ignored.put(label, label + " is ignored: its name must begin with " + LabelNames.OWN_PREFIX);
+            } else if (namesTarget || name.endsWith(".announce")) {
+                publication.problems().stream()
+                        .filter(problem -> problem.startsWith(label) && !problem.endsWith(Host.NO_ADDRESS))
+                        .forEach(problem -> ignored.put(problem.split(" ignored: ", 2)[0], problem));
+            }
+        });
+        return ignored;
     }
 
     /** Returns the derived member, followed by the same port on the other addresses of the container or the host. */

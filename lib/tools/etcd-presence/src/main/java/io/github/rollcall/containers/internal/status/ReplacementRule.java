@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.internal.status;
 
+import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.membership.internal.MemberReading;
@@ -28,7 +29,9 @@ final class ReplacementRule {
         /** Only old replicas are in service, so they must stay. */
         KEEP(14),
         /** The old replicas must stay for one load balancer, and this host may never be able to read another one. */
-        KEEP_PARTLY_READ(15);
+        KEEP_PARTLY_READ(15),
+        /** The release would lose traffic through a mistake in its labels, so waiting cannot help. */
+        MISTAKE(14);
 
         final int exitCode;
 
@@ -50,6 +53,53 @@ final class ReplacementRule {
                 .orElse(Verdict.NOTHING_TO_KEEP);
         // The deployer's policy may not cover a load balancer that this release adds.
         return verdict == Verdict.NO_ACCESS && oldReplicas.isEmpty() ? Verdict.NOTHING_TO_KEEP : verdict;
+    }
+
+    /** Returns the verdict for a load balancer in which only old replicas are announced. */
+    static Verdict judgeLeaving(String balancer, List<MemberReading> oldReplicas, LabelChange change) {
+        Verdict withoutNew = judge(oldReplicas, List.of());
+        if (!change.ignored().isEmpty()) {
+            return withoutNew == Verdict.NOTHING_TO_KEEP ? withoutNew : Verdict.MISTAKE;
+        }
+        if (!change.mistakes().isEmpty() || awaitsRegistration(change.added())) {
+            return switch (withoutNew) {
+                case KEEP -> change.mistakes().isEmpty() ? Verdict.KEEP : Verdict.MISTAKE;
+                // If the old load balancer cannot be found either, both may be in another account.
+                case NO_ACCESS -> Verdict.NOTHING_TO_KEEP;
+                default -> withoutNew;
+            };
+        }
+        if (!isLeftOnPurpose(balancer, change.newReplicas())) {
+            return withoutNew;
+        }
+        return change.added().stream().anyMatch(TargetReading::isDenied) ? Verdict.NOTHING_TO_KEEP : Verdict.READY;
+    }
+
+    /**
+     * Returns the verdict for old replicas that have a fixed port and no label. They may be registered by hand in any load balancer.
+     * If one target of the release exists, it may already have all traffic, so a mistake in another target does not count.
+     */
+    static Verdict judgeFirstLabel(LabelChange change) {
+        if (!change.mistakes().isEmpty() && change.added().stream().allMatch(TargetReading::isMissing)) {
+            return Verdict.MISTAKE;
+        }
+        return awaitsRegistration(change.added()) ? Verdict.KEEP : Verdict.READY;
+    }
+
+    /** A label can still name the load balancer without yielding a member, for example if the host's address is unknown. */
+    private static boolean isLeftOnPurpose(String balancer, List<ContainerTargets> newReplicas) {
+        return newReplicas.stream()
+                .anyMatch(replica -> replica.publication().problems().isEmpty() || !replica.mentions(balancer));
+    }
+
+    /** An unhealthy or unused member does not count, because a deliberate move can end in these states. */
+    private static boolean awaitsRegistration(List<TargetReading> added) {
+        return !added.isEmpty()
+                && added.stream()
+                        .allMatch(target -> target.isOwn()
+                                && target.reading() instanceof MemberReading.Known known
+                                && Set.of(State.ABSENT, State.DRAINING, State.INITIAL)
+                                        .contains(known.health().state()));
     }
 
     /** Returns the verdict for a service, from those of its load balancers. */

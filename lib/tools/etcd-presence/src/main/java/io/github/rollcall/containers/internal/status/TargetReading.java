@@ -7,6 +7,8 @@ import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.BalancerType;
 import io.github.rollcall.membership.internal.MemberReading;
 import io.github.rollcall.membership.internal.MemberSource;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +56,41 @@ record TargetReading(ContainerTargets container, Announcement announcement, Memb
                         && known.health().mayBeRegistered())
                 .findFirst()
                 .orElse(candidates.get(0));
+    }
+
+    /** Looks up a classic load balancer whose health is denied. A policy for target groups allows only that request. */
+    TargetReading withExistenceChecked(MemberSource aws) {
+        BalancerKey key = announcement.member().balancer();
+        try {
+            return key.type() == BalancerType.ELB && isDenied() && !aws.exists(key)
+                    ? new TargetReading(container, announcement, MemberReading.missing())
+                    : this;
+        } catch (RollcallException alsoFailed) {
+            return this;
+        }
+    }
+
+    boolean isDenied() {
+        return reading instanceof MemberReading.Unknown unknown
+                && unknown.failure().exit() == ExitCode.REFUSED;
+    }
+
+    boolean isMissing() {
+        return reading instanceof MemberReading.Unknown unknown && unknown.isMissing();
+    }
+
+    /** Returns true if the member is the container, and not the whole host. */
+    boolean isOwn() {
+        return container.ownAnnouncements().contains(announcement);
+    }
+
+    /** Returns the load balancer and its response in one phrase. */
+    String summary() {
+        if (reading instanceof MemberReading.Unknown) {
+            return balancer() + ": " + description();
+        }
+        return balancer() + ": " + container.name() + " at " + member() + " is " + health()
+                + (description().isEmpty() ? "" : " (" + description() + ")");
     }
 
     String balancer() {
