@@ -11,6 +11,8 @@ set -eu
 newline='
 '
 refusals=docs/etcd-presence-reference.md#if-a-deployment-is-refused
+nothing_in_service="a target shows no replica in service"
+adoption=docs/guides/compose.md#moving-a-live-service
 
 usage() {
   cat <<'END'
@@ -19,6 +21,7 @@ Usage: deploy.sh SERVICE
 Replaces the replicas of a Compose service without a gap. Run it in the folder of compose.yaml. If it is interrupted, run it again.
 The service needs a health check that fails while /dev/shm/draining exists. It may name a range of host ports, but no fixed port.
 If you start the service with -f, --env-file or -p, set the same values in COMPOSE_FILE, COMPOSE_ENV_FILES or COMPOSE_PROJECT_NAME.
+It deploys the image that this host already has. For a newer one, first run docker compose build SERVICE or docker compose pull SERVICE.
 
   JOIN_SECONDS    how long the load balancer needs to send traffic to a new target (default: 60)
   DRAIN_SECONDS   how long requests still arrive after a target is deregistered (default: 30)
@@ -102,9 +105,9 @@ roll_back() {
   for container in $marked; do
     docker exec "$container" rm -f /dev/shm/draining || say "cannot remove /dev/shm/draining in $container"
   done
-  # If an old replica was withdrawn, the service needs the healthy new replicas.
+  # If an old replica was withdrawn or deregistered, the service needs the healthy new replicas.
   kept=
-  if [ -n "$marked" ] && ! all_serve $old; then
+  if [ -n "$may_have_taken_over" ] || { [ -n "$marked" ] && ! all_serve $old; }; then
     find_serving $new
     kept=$serving
   fi
@@ -116,11 +119,43 @@ roll_back() {
     esac
   done
   [ -z "$is_resumed" ] || [ -n "$marked" ] || undo_earlier_markers
-  [ -z "$marked$is_resumed" ] || fail "$1; $unfinished" "${2:-1}"
+  [ -z "$adopted" ] || explain_registration_by_hand
+  [ -z "$marked$is_resumed$kept" ] || fail "$1; $unfinished" "${2:-1}"
   remove_record
+  if ! any_old_replica_works; then
+    outcome="no old replica is healthy"
+  elif [ -n "$adopted" ]; then
+    outcome="the old replicas still run"
+  elif printf '%s\n' "$new_targets" | grep -Eq '/single([/", ]|$)'; then
+    outcome="class single may have deleted the old replicas' keys; if they get no traffic, restart them"
+  elif [ -n "$was_idle" ]; then
+    outcome="the old replicas still run, but one of their targets had none of them in service"
+  else
+    outcome="the old replicas still serve"
+  fi
+  fail "$1; the new replicas were removed, and $outcome" "${2:-1}"
+}
+
+# A running replica without a health check counts too.
+any_old_replica_works() {
   find_serving $old
-  [ -n "$serving" ] || fail "$1; the new replicas were removed, and no old replica is healthy" "${2:-1}"
-  fail "$1; the new replicas were removed, and the old replicas still serve" "${2:-1}"
+  [ -z "$serving" ] || return 0
+  for container in $old; do
+    inspect "$container"
+    [ "$state" != "running " ] || return 0
+  done
+  return 1
+}
+
+# A new registration in AWS would not last, because lbmanager keeps managing a load balancer after its last key is deleted.
+explain_registration_by_hand() {
+  port=$(docker inspect --format '{{range .HostConfig.PortBindings}}{{range .}}{{println .HostPort}}{{end}}{{end}}' $adopted |
+    grep -xE '[0-9]+' | sort -u)
+  group=$(printf '%s\n' "$new_targets" | grep -oE 'alb/[a-z0-9-]+/[A-Za-z0-9-]+' | sort -u)
+  case $port in "" | *"$newline"*) port=PORT ;; esac
+  case $group in "" | *"$newline"*) group=alb/REGION/TARGET_GROUP ;; esac
+  say "warning: if the old replicas were registered by hand, lbmanager may have deregistered them; \
+to restore the registration, write its key, as in: etcdctl put /lbManager/$group/multiple/INSTANCE_ID:$port ''; see $adoption"
 }
 
 require_new_replicas() {
@@ -131,12 +166,33 @@ require_new_replicas() {
   roll_back "the new replicas are not healthy"
 }
 
-# Succeeds if the traffic to these containers is to be verified, and sets announced_labels.
-# A classic load balancer has the whole host as its member.
-needs_verification() {
-  [ "$verify" = yes ] || return
+# Sets labels to the labels of these containers, and targets to those labels that announce them.
+read_labels() {
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
-  announced_labels=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce=.*(alb|route53)/')
+  targets=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce="? *[^" ]') || true
+}
+
+# Sets new_targets, and these variables:
+#   added_labels  the labels that this release adds and that ask for traffic, even if their name or value is mistyped
+#   adopted       the old replicas that were never announced, if the new replicas are announced
+compare_labels() {
+  unannounced=
+  for container in $old; do
+    read_labels "$container"
+    [ -n "$targets" ] || unannounced="$unannounced $container"
+  done
+  # The last old replica is not one of an unfinished deployment, which can have the same mistake.
+  original_labels=$labels
+  read_labels $new
+  new_targets=$targets
+  added_labels=$({ printf '%s\n' "$labels" | grep -E '(alb|elb|route53)/.+/(multiple|single)' || true; printf '%s\n' "$targets"; } |
+    grep -vxF -e "$original_labels") || true
+  [ -z "$new_targets" ] || adopted=$unannounced
+}
+
+# Succeeds if these labels can make each replica a member. A classic load balancer has the whole host as its member.
+has_own_members() {
+  case $1 in *alb/* | *route53/*) ;; *) false ;; esac
 }
 
 unit_property() {
@@ -209,7 +265,15 @@ is_health_known() {
   ! rows_show 'unknown|-' $new $old
 }
 
-# Takes the place of etcd-presence --status if this host has no such command or an older one. It sets the results of ask_aws.
+# Succeeds if this release asks for a new target group, but lbmanager has registered it nowhere. 77 means that a target is unreadable.
+is_release_unregistered() {
+  rows=$report
+  case $code:$added_labels in 77:* | *:) return 1 ;; esac
+  case $new_targets in *elb/* | *route53/*) return 1 ;; esac
+  ! rows_show . $new
+}
+
+# Takes the place of etcd-presence --status if that command cannot verify. It sets the results of ask_aws.
 ask_lbmanager() {
   # The dry run prints a key that ends with the ID of this instance.
   [ -n "$instance" ] || instance=$(run_lbmanager announce --dry-run elb/us-east-1/any/multiple | sed -n 's,^would put .*/,,p')
@@ -218,52 +282,76 @@ ask_lbmanager() {
   # If the replicas publish a port, a domain name has the whole host as its member.
   set -- $new $old
   if [ -n "$(docker port "$1")" ]; then types=alb; else types='alb|route53/[^/]+'; fi
+  targets=$new_targets
+  if [ -z "$new" ] || is_release_unregistered; then targets=$targets$newline$old_targets; fi
   verdict=ready
-  for target in $(echo "$announced_labels" | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" | sed -E 's,\.?/[a-z]+$,,' | sort -u); do
+  for target in $(echo "$targets" | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" | sed -E 's,\.?/[a-z]+$,,' | sort -u); do
     rows=$(printf '%s\n' "$report" | grep -i "^$target ") || true
     ! rows_show 'in service' $new || continue
     reason="lbmanager status exited with $code, and printed:$newline${rows:-$report}"
     if rows_show 'in service' $old; then verdict=waiting working_caller=as_lbmanager && return; fi
     if is_health_known; then
-      verdict=unverified reason="AWS shows no old replica in service: $reason"
+      verdict=unverified reason="$nothing_in_service: $reason"
     else
       case $code:$working_caller in 0:* | 65:* | 69:* | 75:* | 124:* | *:?*) verdict=failing && return ;; *) verdict=unverified ;; esac
     fi
   done
 }
 
-# Asks whether the old replicas may go. Sets reason, and sets verdict to ready, waiting, failing or unverified.
-# After AWS has responded to one caller, only that caller is used, and each of its failures is an outage.
-ask_aws() {
+# Runs etcd-presence --status, and sets the results of ask_aws. It has two more verdicts: idle if a target has no replica in service,
+# and unable if the command does not work here. After AWS has responded to one caller, only that caller is used.
+ask_etcd_presence() {
   program=$(PATH=$PATH:/usr/local/bin && command -v etcd-presence) || program=etcd-presence
-  [ -n "$working_caller" ] || find_callers
+  verdict=unable
   for caller in ${working_caller:-$callers}; do
     code=0
     reason=$($caller timeout 120 "$program" --status --replaces "$(echo $old | tr ' ' ,)" --all --label com.docker.compose.oneoff=False \
       --label "com.docker.compose.project=$project" --label "com.docker.compose.service=$service" 2>&1 </dev/null 9<&-) || code=$?
-    case $code:$caller in
+    case $code:$caller:$reason in
       0:*) verdict=ready && return ;;
-      10:*) verdict=unverified working_caller=$caller reason="AWS shows no old replica in service: $reason" && return ;;
-      13:*) verdict=failing working_caller=$caller && return ;;
-      14:*) verdict=waiting working_caller=$caller && return ;;
+      # Without the daemon's address, the command cannot tell which members are the replicas.
+      10:*--host-ip*) continue ;;
+      10:*) verdict=idle reason="$nothing_in_service: $reason" ;;
+      13:*) verdict=failing ;;
+      14:*"the release has a mistake: "*) verdict=mistaken ;;
+      14:*) verdict=waiting ;;
       # 15 means that only some load balancers were read. 12 and 124 mean no route to AWS, which lbmanager normally has.
-      15:* | 12:as_lbmanager | 124:as_lbmanager) verdict=failing && return ;;
-      64:as_lbmanager | 127:as_lbmanager) ask_lbmanager && return ;;
+      15:* | 12:as_lbmanager:* | 124:as_lbmanager:*) verdict=failing && return ;;
       11:*) reason="$reason; the instance's role needs the permissions of examples/iam/etcd-presence.json" ;;
       12:*) reason="$reason; set HTTPS_PROXY, or add a route to AWS's API" ;;
-      64:* | 127:*) reason="this host needs the command etcd-presence, version 0.15.0 or later (${reason%%"$newline"*})" ;;
+      64:* | 127:*) reason="this host needs the command etcd-presence, version 0.15.0 or later (${reason%%"$newline"*})" && return ;;
       *) reason="etcd-presence --status exited with $code: $reason" ;;
     esac
+    [ "$verdict" = unable ] || { working_caller=$caller has_status_worked=yes && return; }
   done
-  if [ -n "$working_caller" ]; then verdict=failing; else verdict=unverified; fi
 }
 
-# Ends a deployment whose new replicas AWS has not confirmed.
+# Asks whether the old replicas may go. Sets reason, and sets verdict to ready, waiting, mistaken, failing or unverified.
+ask_aws() {
+  [ -n "$working_caller" ] || find_callers
+  ask_etcd_presence
+  case $verdict in idle | unable) ;; *) return 0 ;; esac
+  first_verdict=$verdict first_reason=$reason
+  verdict=unverified
+  [ "$callers" = as_deployer ] || ask_lbmanager
+  case $first_verdict:$verdict in
+    *:waiting | unable:ready | unable:failing) ;;
+    # A repair must not depend on etcd, which lbmanager needs.
+    idle:*) verdict=unverified reason=$first_reason ;;
+    *)
+      case $reason in "$nothing_in_service"*) ;; *) reason=$first_reason ;; esac
+      # If the command has worked before, its failure is an outage.
+      [ -z "$has_status_worked" ] || verdict=failing
+      ;;
+  esac
+}
+
+# Ends a deployment whose new replicas AWS has not confirmed. The argument is the reason.
 give_up() {
-  problem="AWS shows no new replica in service after 5 more minutes: $reason; if that is expected, deploy with VERIFY_TRAFFIC=no"
-  find_serving $old
-  [ -n "$serving" ] || fail "$problem; all replicas were kept, because no old replica is healthy; $unfinished" 75
-  keep_evidence $new
+  problem="$1; if that is expected, deploy with VERIFY_TRAFFIC=no"
+  [ -z "$may_have_taken_over" ] || roll_back "$problem; all replicas were kept" 75
+  any_old_replica_works || fail "$problem; all replicas were kept, because no old replica is healthy; $unfinished" 75
+  [ "$verdict" = mistaken ] || keep_evidence $new
   # The new replicas may get requests although AWS does not show it.
   for container in $new; do docker exec "$container" touch /dev/shm/draining || true; done
   pause "$drain"
@@ -280,8 +368,10 @@ await_traffic() {
     case $verdict in
       ready) return 0 ;;
       unverified) say "warning: the traffic to the new replicas was not verified: $reason" && return ;;
+      # A first label with a mistake has registered nothing, so its target must not be named in a remedy.
+      mistaken) [ -z "$adopted" ] || new_targets='' may_have_taken_over=''; give_up "$reason" ;;
     esac
-    [ "$(date +%s)" -lt "$deadline" ] || give_up
+    [ "$(date +%s)" -lt "$deadline" ] || give_up "AWS shows no new replica in service after 5 more minutes: $reason"
     [ -n "$is_waiting" ] || say "waiting up to 5 minutes until AWS shows a new replica in service: $reason"
     is_waiting=yes
     pause 10
@@ -442,21 +532,79 @@ scale_up() {
   [ -n "$is_up" ] || roll_back "the new replicas could not be started"
 }
 
+# Runs an awk program on the services in the output of docker compose config, which has a fixed indentation.
+# The variables name, setting and item hold the keys of the three levels that lead to the current line.
+scan_services() {
+  tr -d "\"'" | awk -v service="$service" '
+    { key = $1; sub(/:$/, "", key) }
+    /^[^ ]/ { section = key }
+    /^  [^ ]/ { name = key }
+    /^    [^ ]/ { setting = key }
+    /^      [^ ]/ { item = key }
+    section != "services" { next }
+  '"$1"
+}
+
+# A proxy such as nginx resolves the name of its upstream only at its start.
+warn_about_announced_clients() {
+  [ -z "$old_targets" ] || return 0
+  clients=$({ COMPOSE_PROFILES='*' docker compose config || docker compose config; } 2>/dev/null </dev/null |
+    scan_services '/^      [^ ]/ && setting == "depends_on" && item == service { print name }')
+  for client in $clients; do
+    running=$(docker compose ps --quiet "$client" 2>/dev/null) || continue
+    (read_labels $running 2>/dev/null && [ -n "$targets" ]) || continue
+    say "warning: the announced service $client depends on $service, whose addresses will change; \
+if $client resolves them only at its start, as nginx does, its requests will fail; \
+see docs/etcd-presence-reference.md#a-service-behind-a-proxy"
+  done
+}
+
+warn_about_changed_scale() {
+  # shellcheck disable=SC2016 # The argument is an awk program.
+  configured=$(docker compose config "$service" 2>/dev/null </dev/null |
+    scan_services 'name == service && (/^    scale: / || (setting == "deploy" && /^      replicas: /)) { print $2; exit }')
+  [ "${configured:-$replicas}" = "$replicas" ] ||
+    say "warning: the configured number of replicas is $configured, but this script keeps the running number, $replicas; \
+to apply it afterwards, use the same COMPOSE_ variables with: docker compose up --detach --no-deps --no-recreate $service"
+}
+
 # This script starts no dependency, and Compose skips pre_start while a replica runs.
-# Compose prints its configuration with a fixed indentation.
 warn_about_skipped_jobs() {
-  docker compose config "$service" 2>/dev/null | tr -d "\"'" | awk -v service="$service" '
-    /^[^ ]/ { section = $1 }
-    /^  [^ ]/ { name = $1 }
-    /^    [^ ]/ { setting = $1 }
-    /^      [^ ]/ { job = $1; sub(/:$/, "", job) }
-    section != "services:" || name != service ":" { next }
+  docker compose config "$service" 2>/dev/null | scan_services '
+    name != service { next }
     /^    pre_start:/ { print service " COMMAND|has a pre_start hook" }
-    /^        condition: service_completed_successfully$/ && setting == "depends_on:" { print job "|depends on " job }
+    /^        condition: service_completed_successfully$/ && setting == "depends_on" { print item "|depends on " item }
   ' | while IFS='|' read -r arguments relation; do
     say "warning: $service $relation, which this script does not run; \
 to run it, use the same COMPOSE_ variables with: docker compose run --rm --no-deps $arguments"
   done
+}
+
+# The configuration of a container includes the health check of its image.
+require_health_check() {
+  kind=$(docker inspect --format '{{with .Config.Healthcheck}}{{with .Test}}{{index . 0}}{{end}}{{end}}' "$1" 2>/dev/null) || return 0
+  case $kind in
+    "" | NONE) roll_back "$service has no health check, so this script cannot tell when a new replica works; \
+add one, or accept a gap and run: docker compose up --detach --no-deps $service" ;;
+  esac
+}
+
+# Prints the start times of the last health checks of these containers.
+recent_checks() {
+  docker inspect --format '{{with .State.Health}}{{range .Log}}{{json .Start | println}}{{end}}{{end}}' "$@"
+}
+
+# Succeeds if a replica was never announced, and its health check ignores the marker. Otherwise --dns may still have to withdraw it.
+# The first check that ends after the marker was set may have started before.
+needs_no_marker() {
+  case $adopted in *"$1"*) ;; *) return 1 ;; esac
+  [ "$waited" -gt 0 ] || return
+  [ "$waited" -ge 300 ] || [ "$(recent_checks "$1" | grep . | grep -cvxF -e "$checks_before_marker")" -ge 2 ] || return
+  inspect "$1"
+  [ "$health" = healthy ] || return
+  case $verify:$verdict:$new_targets in no:* | yes:ready:*alb/*) return 0 ;; esac
+  roll_back "the old replicas were never announced, and AWS has not confirmed that the new replicas replace them; \
+all replicas were kept; if the new replicas get traffic, deploy with VERIFY_TRAFFIC=no"
 }
 
 main() {
@@ -465,6 +613,7 @@ main() {
   find_and_lock_service
   check_before_changes
   record_or_resume
+  warn_about_changed_scale
   start_new_replicas
   refuse_shared_marker
   await_new_replicas
@@ -519,11 +668,14 @@ check_before_changes() {
   no_pull="--pull never"
   refuse_if_compose_would_stop_anything
   warn_about_skipped_jobs
-  working_caller=
-  instance=
-  new=
-  if needs_verification $old; then
+  read_labels $old
+  old_targets=$targets
+  warn_about_announced_clients
+  verdict='' working_caller='' has_status_worked='' instance='' was_idle=''
+  new='' new_targets='' added_labels='' adopted='' may_have_taken_over=''
+  if [ "$verify" = yes ] && has_own_members "$old_targets"; then
     ask_aws
+    case $reason in "$nothing_in_service"*) was_idle=yes ;; esac
     case $verdict in
       unverified) say "warning: this deployment may continue even if the new replicas get no traffic: $reason" ;;
       failing) say "warning: this deployment may be rolled back, because the health in AWS is unknown: $reason" ;;
@@ -573,6 +725,8 @@ start_new_replicas() {
     require_same_files config_files COMPOSE_FILE
     require_same_files environment_file COMPOSE_ENV_FILES .env
     warn_about_gained_override
+    require_health_check $new
+    compare_labels
   fi
   # The first command has built or pulled the image.
   scale_up docker compose up --detach --no-build $no_pull
@@ -591,10 +745,14 @@ refuse_shared_marker() {
 }
 
 await_new_replicas() {
+  # The first key of a load balancer deregisters the members that were registered by hand.
+  may_have_taken_over=$adopted
   require_new_replicas
   pause "$join"
   require_new_replicas
-  if needs_verification $new; then await_traffic; fi
+  if [ "$verify" = yes ] && { has_own_members "$new_targets" || [ -n "$added_labels" ]; }; then await_traffic; fi
+  [ -z "$old_targets" ] || [ -n "$new_targets" ] ||
+    say "warning: the new replicas have no label that announces them, so $service leaves its load balancers"
 }
 
 # etcd-presence withdraws a replica when it turns unhealthy. The replica keeps serving the requests that still arrive.
@@ -610,9 +768,10 @@ drain_old_replicas() {
         inspect "$container"
         [ "$health" != healthy ] || roll_back "cannot create /dev/shm/draining in $container"
       fi
-      case $health in healthy | failing) announced=$container ;; esac
+      case $health in healthy | failing) needs_no_marker "$container" || announced=$container ;; esac
     done
     [ -n "$announced" ] || break
+    if [ "$waited" = 0 ] && [ -n "$adopted" ]; then checks_before_marker=$(recent_checks $adopted); fi
     waited=$((waited + 1))
     [ "$waited" -le 300 ] || roll_back "$announced is still healthy; its health check must test /dev/shm/draining"
     pause 1

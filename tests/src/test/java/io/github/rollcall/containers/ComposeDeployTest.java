@@ -283,4 +283,63 @@ class ComposeDeployTest {
         assertThat(all()).hasSize(2).doesNotContainAnyElementsOf(old).isEqualTo(healthy());
         assertThat(docker.docker("volume", "ls", "--quiet")).isBlank();
     }
+
+    @Test
+    void anAnnouncedProxyAndAChangedNumberOfReplicasCauseWarnings() throws IOException {
+        String file =
+                """
+                services:
+                  api: {%s, labels: !reset {}, deploy: {replicas: %d}}
+                  front:
+                    image: nginx:stable-alpine
+                    profiles: [edge]
+                    depends_on: [api]
+                    labels: {rollcall.announce: alb/us-east-1/front/multiple}
+                  worker: {image: "nginx:stable-alpine", depends_on: [api]}
+                """;
+        shop.overrideFile(file.formatted(FAST, 1));
+        shop.compose("--profile", "edge", "up", "-d");
+        await().until(() -> healthy().size() == 1);
+        shop.overrideFile(file.formatted(FAST, 2));
+
+        ToolRunner.Run run = deploy(0).run();
+
+        assertThat(run.exit()).as("%s", run).isZero();
+        List<String> messages = ComposeProject.messages(run);
+        assertThat(messages).hasSize(2).first().asString().contains("warning", "front depends on api");
+        List<String> deployed = healthy();
+        assertThat(deployed).hasSize(1);
+        shop.compose(messages.get(1).replaceFirst(".*: docker compose ", "").split(" ", -1));
+        assertThat(containers("name=shop-api")).hasSize(2).containsAll(deployed);
+    }
+
+    @Test
+    void aMissingHealthCheckIsNamed() throws IOException {
+        shop.override("healthcheck: !reset null");
+        shop.compose("up", "-d");
+        List<String> old = all();
+        for (String check : List.of("!reset null", "!override {disable: true}", "!override {interval: 1s}")) {
+            shop.override("healthcheck: " + check);
+
+            ToolRunner.Run run = deploy(0).run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(1);
+            assertThat(run.err()).contains("api has no health check").doesNotContain("healthy");
+            assertThat(all()).isEqualTo(old);
+        }
+    }
+
+    /** With {@code --dns}, a replica without a label is published, and its health check can read the marker in a script. */
+    @Test
+    void aFirstLabelStillWithdrawsAReplicaThatTestsTheMarker() throws IOException {
+        shop.override("labels: !reset {}, healthcheck: {interval: 3s, timeout: 20s}");
+        shop.compose("up", "-d", "--wait");
+        shop.override(FAST);
+
+        try (ToolRunner.Run run = deploy(0).start()) {
+            assertThat(run.exit()).as("%s", run).isZero();
+        }
+        assertThat(docker.docker("events", "--since", "1h", "--until", "0s", "--filter", "container=shop-api-1"))
+                .containsSubsequence("health_status: unhealthy", "container kill");
+    }
 }

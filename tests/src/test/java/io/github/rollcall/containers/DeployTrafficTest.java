@@ -240,4 +240,111 @@ class DeployTrafficTest {
 
         assertResult(deployment, result, polls);
     }
+
+    /** Outside EC2, etcd-presence finds no metadata service, or gets lbmanager's instance ID but no address. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            textBlock =
+                    """
+            no metadata service,       69, '',        0 10.0.0.7:32001, 75
+            the same with a good release, 69, '',     0 10.0.0.7:32100, 0
+            a foreign metadata service, 77, '',       0 10.0.0.7:32001, 75
+            no access to Docker,       78, '',        0 10.0.0.7:32001, 75
+            other members,             10, '',        0 10.0.0.7:32001, 75
+            no address,                10, --host-ip, 0 10.0.0.7:32001, 75
+            no address in an outage,   10, --host-ip, 69 failed,        75
+            a repair without etcd,     10, '',        69,               0
+            """)
+    void lbmanagerIsAskedWheneverTheCommandCannotVerify(
+            String scene, String code, String reason, String table, int exit) throws IOException {
+        deployWithOlderCommand(table + "; " + table);
+
+        ToolRunner.Run run = deploy(code, "69").env("REASON", reason).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(DeployInterruptionTest.containers(world))
+                .hasSize(2)
+                .containsEntry(exit == 0 ? "c100" : "c001", "healthy");
+    }
+
+    private static ToolRunner relabel(ToolRunner deployment, String label) {
+        return deployment
+                .env("OLD_LABEL", "rollcall.80.announce=\"alb/us-east-1/api/multiple\"")
+                .env("LABEL", label);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rollcall.80.announce=\"alb/us-east-1/apl/multiple\"",
+        "rollcall.80.anounce=\"alb/us-east-1/api/multiple\"",
+        "rollcall.80.announce=\"abl/us-east-1/api/multiple\"",
+        "rollcall.80.announce=\"elb/us-east-1/api/multiple\"",
+        "rollcall.80.announce: alb/us-east-1/api/multiple=\"\""
+    })
+    void aMistakeIsRolledBackWithoutWaiting(String label) throws IOException {
+        ToolRunner deployment = relabel(deploy("", "14"), label).env("REASON", "the release has a mistake: ");
+
+        assertThat(assertResult(deployment, "rolled back", 2))
+                .contains("has a mistake", "still serve")
+                .doesNotContain("5 m", "warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rollcall.80.anounce=\"alb/us-east-1/api/multiple\", 0, rolled back, 4",
+        "rollcall.80.announce=\"alb/us-east-1/apl/multiple\", 78, rolled back, 4",
+        "rollcall.80.announce=\"alb/us-east-1/denied/multiple\", 77, unverified, 2",
+        "rollcall.80.announce=\"elb/us-east-1/web/multiple\", 0, deployed, 2"
+    })
+    void lbmanagerAlsoKeepsTheOldReplicasAfterAMistake(String label, int code, String result, int polls)
+            throws IOException {
+        assertResult(relabel(deployWithOlderCommand(code + " i-1:32001"), label), result, polls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "rollcall.80.announce=\"\"", "rollcall.enable=\"true\""})
+    void aReleaseWithoutALabelIsDeployedWithAWarning(String label) throws IOException {
+        assertThat(assertResult(relabel(deploy("", "14"), label), "deployed", 1))
+                .contains("warning: the new replicas have no");
+    }
+
+    private ToolRunner adopt(String codes) throws IOException {
+        return deploy("", codes).env("OLD_LABEL", "").env("IGNORES_MARKER", "yes");
+    }
+
+    @Test
+    void aReplicaThatWasNeverAnnouncedNeedsNoMarker() throws IOException {
+        assertResult(adopt("0"), "deployed", 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1", "11, 1", "13, 75", "14, 75"})
+    void anUnconfirmedFirstLabelKeepsAllReplicasUntilTheUserDecides(String code, int exit) throws IOException {
+        ToolRunner.Run run = adopt(code).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.err()).contains("VERIFY_TRAFFIC=no").doesNotContain("still serve");
+        assertThat(DeployInterruptionTest.containers(world).values()).hasSize(4).containsOnly("healthy");
+        assertThat(adopt(code).env("VERIFY_TRAFFIC", "no").run().exit()).isZero();
+        assertThat(DeployInterruptionTest.containers(world)).containsOnlyKeys("c102", "c103");
+    }
+
+    @Test
+    void aRollbackSaysHowToRestoreARegistrationByHand() throws IOException {
+        assertThat(adopt("0").env("NEW_STATE", "crashing").run().err())
+                .contains("etcdctl put /lbManager/alb/us-east-1/api/multiple/INSTANCE_ID:3000")
+                .doesNotContain("still serve");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, multiple, none of them in service", "14, single, restart"})
+    void aRollbackDoesNotClaimTrafficThatTheOldReplicasLack(String code, String memberClass, String text)
+            throws IOException {
+        ToolRunner deployment =
+                relabel(deploy("", code), "rollcall.announce=\"alb/us-east-1/api/" + memberClass + "\"");
+
+        assertThat(deployment.env("NEW_STATE", "crashing").run().err())
+                .contains(text)
+                .doesNotContain("still serve");
+    }
 }
