@@ -6,7 +6,7 @@ import io.github.rollcall.harness.AwsProxy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Follows the guide for Compose on one host. */
+/** Follows the guide for Compose with a new service and with a live service. */
 class ComposeGuideTest extends ComposeScene {
     @Test
     void anUnhealthyReplicaAndADeploymentLoseNoRequest() throws Exception {
@@ -29,7 +29,7 @@ class ComposeGuideTest extends ComposeScene {
         assertThat(guide.run(host, "deploy.sh")).doesNotContain("not verified");
         assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
         assertThat(statuses).containsOnly(200);
-        guide.assertFollowed();
+        guide.assertFollowedBefore("etcdctl txn");
 
         // While AWS is down, a deployment is rolled back. The script's clock runs 100 times as fast.
         aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
@@ -43,5 +43,54 @@ class ComposeGuideTest extends ComposeScene {
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
         assertThat(host.sh("docker ps --quiet")).isEqualTo(replicas);
         assertThat(statuses).containsOnly(200);
+    }
+
+    @Test
+    void aLiveServiceOnTwoHostsMovesToRollcallAndBackWithoutLosingARequest() throws Exception {
+        open("compose.md", "api", ComposeScene::prepareImage);
+        List<Guest> hosts = bootHosts(2);
+        List<String> ids = fleet.instances().stream().map(Fleet.Instance::id).toList();
+        guide.with("FIRST_ID", ids.get(0))
+                .with("SECOND_ID", ids.get(1))
+                .with("etcdctl", "etcdctl --endpoints " + etcd.url());
+        startWithoutRollcall(hosts, ids);
+
+        try (ShopTraffic traffic = new ShopTraffic(fleet, fleet.balancer()::registered)) {
+            hosts.forEach(host -> guide.run(host, "/etc/default/lbmanager"));
+            guide.run(workstation, "etcdctl txn");
+            for (int i = 0; i < 2; i++) {
+                Guest host = hosts.get(i);
+                guide.with("INSTANCE_ID", ids.get(i)).run(workstation, "etcdctl del");
+                host.sh("cp compose.yaml compose.before");
+                guide.save(host, "name: shop", "compose.yaml");
+                assertThat(guide.run(host, "deploy.sh")).doesNotContain("not verified");
+            }
+            assertThat(fleet.balancer().registered()).hasSize(2).allMatch(member -> member.contains(":212"));
+
+            for (int i = 0; i < 2; i++) {
+                guide.run(hosts.get(i), "compose.before");
+                guide.with("INSTANCE_ID", ids.get(i)).run(workstation, "etcdctl put");
+                awaitMembers(hosts.get(i), 2);
+            }
+            assertThat(fleet.balancer().registered()).allMatch(member -> member.endsWith(":3000"));
+            assertThat(traffic.afterRecovery()).as(hosts.get(0)::logs).containsOnly(ShopTraffic.Result.SERVED);
+        }
+        guide.assertFollowedAfter("deploy.sh");
+    }
+
+    private void startWithoutRollcall(List<Guest> hosts, List<String> ids) {
+        hosts.forEach(host -> guide.save(host, "name: shop", "compose.yaml"));
+        onAll(
+                hosts,
+                """
+                sed -i -E 's/[0-9]+-[0-9]+:80/3000:80/; /deploy:|replicas:|labels:|announce/d; s/test ! .*&& //' compose.yaml
+                docker compose up --detach --wait
+                """);
+        onWorkstation(
+                """
+                arn=$(aws elbv2 describe-target-groups --names api --query 'TargetGroups[0].TargetGroupArn' --output text)
+                aws elbv2 register-targets --target-group-arn "$arn" --targets Id=%s,Port=3000 Id=%s,Port=3000
+                """
+                        .formatted(ids.get(0), ids.get(1)));
     }
 }
