@@ -24,7 +24,9 @@ class StagingCopyTest {
     @Test
     void theCopyLeavesTheAddressesOfProductionAlone() throws IOException {
         Runbook steps = new Runbook("etcd-recovery.md", "Start a copy of a running cluster");
-        String original = Files.readString(ToolRunner.root().resolve("docs/guides/etcd-cluster.md"));
+        // These groups have one node, so the guard is lowered as the guide says.
+        String original = Files.readString(ToolRunner.root().resolve("docs/guides/etcd-cluster.md"))
+                .replace("--min-members 3", "--min-members 1");
         String path = steps.next("--config-path ").substring("--config-path ".length());
         String edited = original.replace(steps.next("/etcd-dns"), path).replace(steps.next(NAME), COPY_NAME);
         try (RestoreLab production = new RestoreLab(EtcdLab.cluster(1));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Follows two runbooks of {@code docs/etcd-recovery.md} on the nodes of the etcd guide, and then replaces a node. The nodes run the
+ * Restarts, repairs and replaces the nodes of the etcd guide. The repairs follow {@code docs/etcd-recovery.md}. The nodes run the
  * guide's {@code setup.sh} with a restrictive umask.
  */
 @Execution(ExecutionMode.SAME_THREAD)
@@ -67,7 +67,7 @@ class EtcdRunbooksTest extends GuideScene {
                 .replace("_OPTIONS=\"", "_OPTIONS=\"--peer-timeout 5s ");
         Files.writeString(workstation.folder().resolve("setup.sh"), setUp);
         guide.run(workstation, "set-desired-capacity");
-        nodes = awaitThreeNodes();
+        nodes = awaitNodes(3);
         first = nodes.get(0);
     }
 
@@ -144,6 +144,42 @@ class EtcdRunbooksTest extends GuideScene {
                 .noneMatch(line -> line.matches(".*rejected connection.*certificate.*"));
     }
 
+    @Test
+    void theNameKeepsRestartingNodesAndLosesTerminatedNodes() throws Exception {
+        loadVariables = "set -a; . /etc/default/etcd-in-group\n";
+        List<Instance> founders = fleet.instances();
+        onEachNode("sed -i s,s3://,s3:/, /etc/default/etcd-in-group");
+        for (Guest node : nodes) {
+            node.sh("systemctl stop etcd-in-group");
+            first.eventually(
+                    "lbmanager has seen the stop",
+                    () -> isRemovalHeldBack() || moto.addresses(zone, DNS_NAME).size() < 3);
+            assertThat(moto.addresses(zone, DNS_NAME)).hasSize(3);
+            node.sh("systemctl start etcd-in-group");
+            node.awaitActive("lbmanager-announce@etcd-in-group");
+            first.eventually("the cause of the alert is over", () -> !isRemovalHeldBack());
+        }
+        onEachNode("sed -i s,s3:/,s3://, /etc/default/etcd-in-group");
+
+        // As in the runbook's instance refresh, new nodes join before old nodes leave.
+        fleet.resize(5);
+        awaitNodes(5);
+        fleet.scaleIn(founders.get(2), Fleet.Vacancy.REMOVED);
+        awaitNodes(4);
+        fleet.scaleIn(founders.get(1), Fleet.Vacancy.REMOVED);
+        nodes = awaitNodes(3);
+        first.eventually("no removal is held back", () -> !isRemovalHeldBack());
+    }
+
+    /** Evaluates the condition of the alert {@code RollcallRemovalsHeldBack}, which fires if it lasts for 5 minutes. */
+    private boolean isRemovalHeldBack() {
+        return nodes.stream()
+                .map(node -> node.run("curl -fsS http://127.0.0.1:9102/metrics").out())
+                .filter(metrics -> metrics.contains("\nrollcall_leader 1"))
+                .flatMap(String::lines)
+                .anyMatch(line -> line.matches("rollcall_lb_held_back_changes\\S* [1-9].*"));
+    }
+
     private Runbook open(String heading) throws IOException {
         Runbook runbook = new Runbook("etcd-recovery.md", heading);
         runbook.says("(#load-the-units-variables)");
@@ -179,16 +215,16 @@ class EtcdRunbooksTest extends GuideScene {
         Instance last = fleet.instances().get(2);
         onWorkstation("aws autoscaling terminate-instance-in-auto-scaling-group --instance-id " + last.id()
                 + " --no-should-decrement-desired-capacity");
-        nodes = awaitThreeNodes();
+        nodes = awaitNodes(3);
         assertThat(last.lifecycle().completions()).contains("leave CONTINUE");
         assertThat(nodes).contains(first).doesNotContain(last.guest());
         assertThat(on(first, "etcdctl member list")).hasLineCount(3).doesNotContain(last.id());
     }
 
     /** Waits until the nodes are in service and the DNS name has exactly their addresses. */
-    private List<Guest> awaitThreeNodes() throws Exception {
+    private List<Guest> awaitNodes(int size) throws Exception {
         List<Guest> guests = fleet.inService().stream().map(Instance::guest).toList();
-        assertThat(guests).hasSize(3);
+        assertThat(guests).hasSize(size);
         Set<String> addresses = guests.stream().map(Guest::address).collect(Collectors.toSet());
         guests.get(0).eventually(DNS_NAME + " has " + addresses, () -> Set.copyOf(moto.addresses(zone, DNS_NAME))
                 .equals(addresses));

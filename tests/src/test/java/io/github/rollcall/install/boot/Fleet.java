@@ -47,6 +47,12 @@ final class Fleet implements AutoCloseable {
     /** An instance that has been booted. */
     record Instance(String id, Guest guest, MetadataServer metadata, ScalingInstance lifecycle) {}
 
+    /** Whether the group replaces a terminated instance, or lowers its desired capacity. */
+    enum Vacancy {
+        REFILLED,
+        REMOVED
+    }
+
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
     private final BootScene scene;
@@ -104,7 +110,7 @@ final class Fleet implements AutoCloseable {
         moto.scaling.createAutoScalingGroup(r -> r.autoScalingGroupName(name)
                 .launchConfigurationName(name)
                 .minSize(0)
-                .maxSize(3)
+                .maxSize(5)
                 .vpcZoneIdentifier(subnets.get(0)));
         String targetGroup = moto.elbv2
                 .createTargetGroup(r -> r.name(name).protocol("HTTP").port(80).vpcId(network))
@@ -162,7 +168,7 @@ final class Fleet implements AutoCloseable {
         replace("autoscaling:SetDesiredCapacity", call -> resize(Integer.parseInt(call.get("DesiredCapacity"))));
         replace(
                 "autoscaling:TerminateInstanceInAutoScalingGroup",
-                call -> scaleIn(running.get(call.get("InstanceId"))));
+                call -> scaleIn(running.get(call.get("InstanceId")), Vacancy.REFILLED));
         replace(
                 "ec2:TerminateInstances",
                 call -> terminate(call.entrySet().stream()
@@ -199,23 +205,24 @@ final class Fleet implements AutoCloseable {
         return this;
     }
 
-    private void scaleIn(Instance instance) {
+    /** Terminates an instance after its hooks are completed. */
+    void scaleIn(Instance instance, Vacancy vacancy) {
         instance.lifecycle().terminate();
         inBackground(() -> {
             await().atMost(PATIENCE).until(instance.lifecycle()::isTerminated);
             lastJournals.put(
                     instance.id(), instance.guest().run("journalctl -o cat").out());
             instance.guest().powerOff();
-            return replaceInstances(List.of(instance.id()));
+            return replaceInstances(List.of(instance.id()), vacancy);
         });
     }
 
     /** Terminates instances at once, without their hooks and without a shutdown. The group replaces them. */
     void terminate(List<String> ids) {
-        inBackground(() -> replaceInstances(ids));
+        inBackground(() -> replaceInstances(ids, Vacancy.REFILLED));
     }
 
-    private Void replaceInstances(List<String> ids) throws IOException {
+    private Void replaceInstances(List<String> ids, Vacancy vacancy) throws IOException {
         for (String id : ids) {
             Instance instance = running.remove(id);
             instance.lifecycle().forceTerminate();
@@ -223,7 +230,7 @@ final class Fleet implements AutoCloseable {
             instance.guest().close();
         }
         ids.forEach(id -> moto.scaling.terminateInstanceInAutoScalingGroup(
-                r -> r.instanceId(id).shouldDecrementDesiredCapacity(false)));
+                r -> r.instanceId(id).shouldDecrementDesiredCapacity(vacancy == Vacancy.REMOVED)));
         return bootNewInstances();
     }
 
