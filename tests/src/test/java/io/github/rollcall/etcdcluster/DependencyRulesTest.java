@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DependencyRulesTest extends ClusterScene {
-    private static final Runnable WRONG_URL = () -> {
+    private static void wrongUrl() {
         throw new RollcallException(ExitCode.USAGE, "wrong URL");
-    };
+    }
 
     private final DependencyRules rules =
             new DependencyRules(() -> data, Set.of("10.0.0.1", "fd00::1", "127.0.0.1")::contains);
@@ -51,7 +51,8 @@ class DependencyRulesTest extends ClusterScene {
     void aFailureIsAWarningOnlyWhileTheInstanceHasItsOwnData() {
         diskHas(A, "10.0.0.1", "10.0.0.1");
 
-        assertThat(rules.passes(Dependency.BACKUPS, WRONG_URL)).isFalse();
+        assertThat(rules.passes(Dependency.BACKUPS, DependencyRulesTest::wrongUrl))
+                .isFalse();
 
         assertThat(Dependency.values()).filteredOn(rules::hasFailed).containsExactly(Dependency.BACKUPS);
         assertThat(InProcess.logOf(() -> rules.confirm(view(A), new DecisionLog(A))))
@@ -67,7 +68,8 @@ class DependencyRulesTest extends ClusterScene {
         DependencyRules damaged = new DependencyRules(failing("damaged"), address -> true);
 
         for (DependencyRules each : List.of(rules, damaged, DependencyRules.strict())) {
-            assertThatThrownBy(() -> each.passes(Dependency.BACKUPS, WRONG_URL)).hasMessage("wrong URL");
+            assertThatThrownBy(() -> each.passes(Dependency.BACKUPS, DependencyRulesTest::wrongUrl))
+                    .hasMessage("wrong URL");
         }
     }
 
