@@ -76,10 +76,13 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
     }
 
     private static ToolRunner.Run deploy(ComposeProject project) {
-        return project.deploy("api")
+        ToolRunner.Run run = project.deploy("api")
                 .env("JOIN_SECONDS", "2")
                 .env("DRAIN_SECONDS", "8")
-                .run();
+                .start();
+        // A deployment starts several JVMs and waits for health checks, which can take minutes beside other tests.
+        run.exit(ToolRunner.LONG_PATIENCE);
+        return run;
     }
 
     @Test
