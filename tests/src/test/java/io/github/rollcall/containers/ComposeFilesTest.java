@@ -145,9 +145,9 @@ class ComposeFilesTest {
         Files.delete(second.resolve("live.yaml"));
 
         assertThat(messages(run(second, DEPLOY, 0)))
-                .singleElement()
-                .asString()
-                .contains("warning", "live.yaml", "no longer exists");
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("warning", "live.yaml", "no longer exists"),
+                        line -> assertThat(line).contains("leaves its load balancers"));
         assertThat(containers()).hasSize(1).isNotEqualTo(old);
     }
 
@@ -201,7 +201,12 @@ class ComposeFilesTest {
         Files.move(first.resolve("live.yaml"), first.resolve("docker-compose.override.yml"));
         List<String> old = start(first, "docker compose up --detach");
 
-        assertThat(messages(run(release("2"), DEPLOY, 0))).hasSize(2).allMatch(line -> line.contains("warning"));
+        assertThat(messages(run(release("2"), DEPLOY, 0)))
+                .hasSize(3)
+                .allMatch(line -> line.contains("warning"))
+                .last()
+                .asString()
+                .contains("leaves its load balancers");
         assertThat(containers()).hasSize(1).isNotEqualTo(old);
     }
 
@@ -253,9 +258,10 @@ class ComposeFilesTest {
 
         List<String> messages = messages(run(release, "COMPOSE_ENV_FILES=other.env " + DEPLOY, 0));
 
-        assertThat(messages).hasSize(2).allMatch(line -> line.contains("warning"));
+        assertThat(messages).hasSize(3).allMatch(line -> line.contains("warning"));
         assertThat(messages.get(0)).contains("live.yaml", "COMPOSE_FILE does not name");
         assertThat(messages.get(1)).contains("live.env", "COMPOSE_ENV_FILES does not name");
+        assertThat(messages.get(2)).contains("leaves its load balancers");
     }
 
     @Test
