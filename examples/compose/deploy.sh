@@ -11,7 +11,7 @@ set -eu
 newline='
 '
 refusals=docs/etcd-presence-reference.md#if-a-deployment-is-refused
-nothing_in_service="a target shows no replica in service"
+nothing_in_service="no replica is known to be in service in one target"
 adoption=docs/guides/compose.md#moving-a-live-service
 
 usage() {
@@ -147,15 +147,19 @@ any_old_replica_works() {
   return 1
 }
 
+fixed_ports() {
+  docker inspect --format '{{range .HostConfig.PortBindings}}{{range .}}{{println .HostPort}}{{end}}{{end}}' "$@" | grep -xE '[0-9]+' | sort -u
+}
+
 # A new registration in AWS would not last, because lbmanager keeps managing a load balancer after its last key is deleted.
 explain_registration_by_hand() {
-  port=$(docker inspect --format '{{range .HostConfig.PortBindings}}{{range .}}{{println .HostPort}}{{end}}{{end}}' $adopted |
-    grep -xE '[0-9]+' | sort -u)
+  port=$(fixed_ports $adopted)
   group=$(printf '%s\n' "$new_targets" | grep -oE 'alb/[a-z0-9-]+/[A-Za-z0-9-]+' | sort -u)
   case $port in "" | *"$newline"*) port=PORT ;; esac
   case $group in "" | *"$newline"*) group=alb/REGION/TARGET_GROUP ;; esac
   say "warning: if the old replicas were registered by hand, lbmanager may have deregistered them; \
-to restore the registration, write its key, as in: etcdctl put /lbManager/$group/multiple/INSTANCE_ID:$port ''; see $adoption"
+to restore the registration, write its key, as in: etcdctl put /lbManager/$group/multiple/INSTANCE_ID:$port ''; \
+delete that key before the next deployment, as in $adoption"
 }
 
 require_new_replicas() {
@@ -169,6 +173,8 @@ require_new_replicas() {
 # Sets labels to the labels of these containers, and targets to those labels that announce them.
 read_labels() {
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
+  # Users switch a label off with a prefix in its name, or with a value such as none.
+  labels=$(printf '%s\n' "$labels" | grep -viE '^[^=]+[._-]rollcall\.|="(none|off|no|false|disabled)"$') || true
   targets=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce="? *[^" ]') || true
 }
 
@@ -288,7 +294,7 @@ ask_lbmanager() {
   for target in $(echo "$targets" | grep -oE "($types)/[^/, ]+/[^/, ]+/(multiple|single)" | sed -E 's,\.?/[a-z]+$,,' | sort -u); do
     rows=$(printf '%s\n' "$report" | grep -i "^$target ") || true
     ! rows_show 'in service' $new || continue
-    reason="lbmanager status exited with $code, and printed:$newline${rows:-$report}"
+    reason="${added_labels:+check the new label ${added_labels%%"$newline"*}; }lbmanager status exited with $code, and printed:$newline${rows:-$report}"
     if rows_show 'in service' $old; then verdict=waiting working_caller=as_lbmanager && return; fi
     if is_health_known; then
       verdict=unverified reason="$nothing_in_service: $reason"
@@ -331,9 +337,11 @@ ask_aws() {
   [ -n "$working_caller" ] || find_callers
   ask_etcd_presence
   case $verdict in idle | unable) ;; *) return 0 ;; esac
-  first_verdict=$verdict first_reason=$reason
+  first_verdict=$verdict first_code=$code first_reason=$reason
   verdict=unverified
   [ "$callers" = as_deployer ] || ask_lbmanager
+  # lbmanager cannot read a denied or missing target either, so its failure proves no outage.
+  [ "$first_code:$verdict" != 11:failing ] || verdict=unverified
   case $first_verdict:$verdict in
     *:waiting | unable:ready | unable:failing) ;;
     # A repair must not depend on etcd, which lbmanager needs.
@@ -348,7 +356,7 @@ ask_aws() {
 
 # Ends a deployment whose new replicas AWS has not confirmed. The argument is the reason.
 give_up() {
-  problem="$1; if that is expected, deploy with VERIFY_TRAFFIC=no"
+  problem="$1; correct that, or deploy with VERIFY_TRAFFIC=no to remove the old replicas even if the new replicas get no traffic"
   [ -z "$may_have_taken_over" ] || roll_back "$problem; all replicas were kept" 75
   any_old_replica_works || fail "$problem; all replicas were kept, because no old replica is healthy; $unfinished" 75
   [ "$verdict" = mistaken ] || keep_evidence $new
@@ -365,10 +373,14 @@ await_traffic() {
   while :; do
     ask_aws
     require_new_replicas
+    # A mistyped name needs no response from AWS, so it is also found without a current etcd-presence.
+    if [ "$verdict" != mistaken ] && [ -n "$old_targets" ] && [ -z "$new_targets$was_idle" ]; then
+      verdict=mistaken reason="the release has a mistake: the label ${added_labels%%=*} must be named rollcall.PORT.announce"
+    fi
     case $verdict in
       ready) return 0 ;;
       unverified) say "warning: the traffic to the new replicas was not verified: $reason" && return ;;
-      # A first label with a mistake has registered nothing, so its target must not be named in a remedy.
+      # An invalid first label has registered nothing, so its target must not be named in a remedy.
       mistaken) [ -z "$adopted" ] || new_targets='' may_have_taken_over=''; give_up "$reason" ;;
     esac
     [ "$(date +%s)" -lt "$deadline" ] || give_up "AWS shows no new replica in service after 5 more minutes: $reason"
@@ -565,7 +577,7 @@ warn_about_changed_scale() {
     scan_services 'name == service && (/^    scale: / || (setting == "deploy" && /^      replicas: /)) { print $2; exit }')
   [ "${configured:-$replicas}" = "$replicas" ] ||
     say "warning: the configured number of replicas is $configured, but this script keeps the running number, $replicas; \
-to apply it afterwards, use the same COMPOSE_ variables with: docker compose up --detach --no-deps --no-recreate $service"
+to apply it afterwards, without draining surplus replicas, use the same COMPOSE_ variables with: docker compose up --detach --no-deps --no-recreate $service"
 }
 
 # This script starts no dependency, and Compose skips pre_start while a replica runs.
@@ -603,6 +615,19 @@ needs_no_marker() {
   inspect "$1"
   [ "$health" = healthy ] || return
   case $verify:$verdict:$new_targets in no:* | yes:ready:*alb/*) return 0 ;; esac
+  keep_unconfirmed_replicas
+}
+
+# A replica without a health check is removed without a wait, although its fixed port may be the only member that works.
+protect_unchecked_replicas() {
+  case $verdict:${reason:-} in unverified:*"does not exist"* | unverified:*" is out of service"*) ;; *) return 0 ;; esac
+  for container in $adopted; do
+    inspect "$container"
+    [ "$state" != "running " ] || [ -z "$(fixed_ports "$container")" ] || keep_unconfirmed_replicas
+  done
+}
+
+keep_unconfirmed_replicas() {
   roll_back "the old replicas were never announced, and AWS has not confirmed that the new replicas replace them; \
 all replicas were kept; if the new replicas get traffic, deploy with VERIFY_TRAFFIC=no"
 }
@@ -751,6 +776,7 @@ await_new_replicas() {
   pause "$join"
   require_new_replicas
   if [ "$verify" = yes ] && { has_own_members "$new_targets" || [ -n "$added_labels" ]; }; then await_traffic; fi
+  protect_unchecked_replicas
   [ -z "$old_targets" ] || [ -n "$new_targets" ] ||
     say "warning: the new replicas have no label that announces them, so $service leaves its load balancers"
 }

@@ -253,13 +253,16 @@ class DeployTrafficTest {
             other members,             10, '',        0 10.0.0.7:32001, 75
             no address,                10, --host-ip, 0 10.0.0.7:32001, 75
             no address in an outage,   10, --host-ip, 69 failed,        75
+            a denied target without etcd, 11, '',     69,               0
             a repair without etcd,     10, '',        69,               0
             """)
     void lbmanagerIsAskedWheneverTheCommandCannotVerify(
             String scene, String code, String reason, String table, int exit) throws IOException {
         deployWithOlderCommand(table + "; " + table);
 
-        ToolRunner.Run run = deploy(code, "69").env("REASON", reason).run();
+        ToolRunner.Run run = deploy(code, code.equals("11") ? code : "69")
+                .env("REASON", reason)
+                .run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(exit);
         assertThat(DeployInterruptionTest.containers(world))
@@ -291,7 +294,7 @@ class DeployTrafficTest {
 
     @ParameterizedTest
     @CsvSource({
-        "rollcall.80.anounce=\"alb/us-east-1/api/multiple\", 0, rolled back, 4",
+        "rollcall.80.anounce=\"alb/us-east-1/api/multiple\", 0, rolled back, 2",
         "rollcall.80.announce=\"alb/us-east-1/apl/multiple\", 78, rolled back, 4",
         "rollcall.80.announce=\"alb/us-east-1/denied/multiple\", 77, unverified, 2",
         "rollcall.80.announce=\"elb/us-east-1/web/multiple\", 0, deployed, 2"
@@ -302,7 +305,13 @@ class DeployTrafficTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"''", "rollcall.80.announce=\"\"", "rollcall.enable=\"true\""})
+    @CsvSource({
+        "''",
+        "rollcall.80.announce=\"\"",
+        "rollcall.enable=\"true\"",
+        "rollcall.80.announce=\"none\"",
+        "disabled.rollcall.80.announce=\"alb/us-east-1/api/multiple\""
+    })
     void aReleaseWithoutALabelIsDeployedWithAWarning(String label) throws IOException {
         assertThat(assertResult(relabel(deploy("", "14"), label), "deployed", 1))
                 .contains("warning: the new replicas have no");
@@ -346,5 +355,23 @@ class DeployTrafficTest {
         assertThat(deployment.env("NEW_STATE", "crashing").run().err())
                 .contains(text)
                 .doesNotContain("still serve");
+    }
+
+    @Test
+    void aMistypedNameIsFoundWithoutTheCommand() throws IOException {
+        ToolRunner deployment = relabel(deploy("", "127"), "rollcall.80.anounce=\"alb/us-east-1/api/multiple\"");
+
+        assertThat(assertResult(deployment, "rolled back", 2)).contains("the label rollcall.80.anounce must");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"api does not exist, 1, 4", "api-2 is out of service, 1, 4", "refused by AWS, 0, 2"})
+    void aLiveReplicaWithoutAHealthCheckStaysIfAwsRejectsItsReplacement(String reason, int exit, int replicas)
+            throws IOException {
+        Files.writeString(world.resolve("c001"), "unchecked\n");
+        Files.writeString(world.resolve("c002"), "unchecked\n");
+
+        assertThat(adopt("10").env("REASON", reason).run().exit()).isEqualTo(exit);
+        assertThat(DeployInterruptionTest.containers(world)).hasSize(replicas);
     }
 }

@@ -134,8 +134,9 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
     }
 
     @Test
-    void aMissingTargetIsAMistakeIfTheOldReplicaHasAFixedPort() {
-        String old = container(web, "-p", "21199:80");
+    void aMissingTargetIsAMistakeEvenIfItsHealthIsDenied() {
+        String old = container(web, "-p", "80", "--label", label);
+        show("i-1", published(web, "80"), "healthy", "");
         container(
                 db,
                 "-p",
@@ -145,5 +146,14 @@ class EtcdPresenceStatusTest extends EtcdPresenceScene {
         aws.refuse("DescribeInstanceHealth", AwsProxy.ALWAYS);
 
         assertResult(status("--replaces", old), 14, "has a mistake: alb/us-east-1/admim: the load balancer or");
+        assertResult(status("--replaces", old), 14, "elb/us-east-1/admim: the load balancer or");
+    }
+
+    @Test
+    void anInvalidFirstLabelIsAMistakeIfTheOldReplicaHasAFixedPort() {
+        String old = container(web, "-p", "21199:80");
+        container(db, "-p", "80", "--label", label.replace("announce", "anounce"));
+
+        assertResult(status("--replaces", old), 14, "has a mistake: label 'rollcall.80.anounce'");
     }
 }

@@ -64,7 +64,7 @@ class ReleaseMistakesTest {
             rollcall.80.announce=route53/us-east-1/Z2/example.com/multiple, Z2
             """)
     void aMistakeInAnyPartIsNamedAndKeepsAReplicaThatServes(String label, String named) {
-        for (String oldLabel : List.of(ADMIN, labels("elb:classic"), labels("route53:Z1/example.com"), "")) {
+        for (String oldLabel : List.of(ADMIN, labels("elb:classic"), labels("route53:Z1/example.com"))) {
             ReplacementReport report = judge(Set.of(3000), label, oldLabel);
 
             assertThat(report.exitCode()).as("%s after %s", report, oldLabel).isEqualTo(14);
@@ -92,6 +92,9 @@ class ReleaseMistakesTest {
             no label,                        admin,                   '',                     10, false
             a label that is switched off,    admin,                   rollcall.announce=,     10, false
             a label for --label,             admin,                   rollcall.enable=true,   10, false
+            a value that means off,          admin,                   rollcall.announce=none, 10, false
+            a name that means off,           admin, x-rollcall.announce=alb/us-east-1/admin/multiple, 10, false
+            the access is lost in a move,    denied,                  denied2,                11, false
             a foreign label,                 admin,                   chat.announce=yes,      10, false
             one of two targets is removed,   admin other,             other,                  0,  false
             one of two targets is mistyped,  admin other,             admim other,            14, true
@@ -119,6 +122,7 @@ class ReleaseMistakesTest {
         "empty, 14",
         "down, 10",
         "denied, 10",
+        "admim, 10",
         "admin admim, 10",
         "admin abl:x, 0"
     })

@@ -72,15 +72,18 @@ final class ReplacementRule {
         if (!isLeftOnPurpose(balancer, change.newReplicas())) {
             return withoutNew;
         }
-        return change.added().stream().anyMatch(TargetReading::isDenied) ? Verdict.NOTHING_TO_KEEP : Verdict.READY;
+        if (change.added().stream().noneMatch(TargetReading::isDenied)) {
+            return Verdict.READY;
+        }
+        return withoutNew == Verdict.NO_ACCESS ? withoutNew : Verdict.NOTHING_TO_KEEP;
     }
 
     /**
      * Returns the verdict for old replicas that have a fixed port and no label. They may be registered by hand in any load balancer.
-     * If one target of the release exists, it may already have all traffic, so a mistake in another target does not count.
+     * Any valid target may already have all traffic, so a rollback is unsafe. Even a missing target can exist in another account.
      */
     static Verdict judgeFirstLabel(LabelChange change) {
-        if (!change.mistakes().isEmpty() && change.added().stream().allMatch(TargetReading::isMissing)) {
+        if (!change.ignored().isEmpty() && change.added().isEmpty()) {
             return Verdict.MISTAKE;
         }
         return awaitsRegistration(change.added()) ? Verdict.KEEP : Verdict.READY;
