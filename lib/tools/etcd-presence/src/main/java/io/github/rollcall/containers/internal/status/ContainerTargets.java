@@ -52,7 +52,12 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
     private static Stream<String> labelValues(ListedContainer container) {
         return container.labels().entrySet().stream()
                 .filter(label -> label.getKey().endsWith(".announce"))
+                .filter(label -> !isSwitchedOff(label.getKey(), label.getValue()))
                 .map(label -> label.getValue());
+    }
+
+    private static boolean isSwitchedOff(String name, String value) {
+        return SWITCHED_OFF.matcher(name + "=" + value).find();
     }
 
     String name() {
@@ -76,7 +81,7 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
     Map<String, String> ignoredTargets() {
         Map<String, String> ignored = new TreeMap<>();
         publication.container().listed().labels().forEach((name, value) -> {
-            if (SWITCHED_OFF.matcher(name + "=" + value).find()) {
+            if (isSwitchedOff(name, value)) {
                 return;
             }
             String label = "label " + Printable.quote(name);
