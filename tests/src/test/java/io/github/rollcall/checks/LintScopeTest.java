@@ -174,7 +174,8 @@ class LintScopeTest {
     @Test
     void theWorkflowLintsEveryFileWithoutTheVariableOfItsRunner() throws IOException {
         List<String> commands = Files.readAllLines(ToolRunner.root().resolve(".github/workflows/test.yml")).stream()
-                .filter(line -> line.contains(" tests/run") && !line.startsWith("#") && !line.endsWith("--rest"))
+                .filter(line ->
+                        line.contains(" tests/run") && !line.startsWith("#") && !line.endsWith("--${{ matrix.tier }}"))
                 .map(line -> line.substring(line.indexOf("tests/run")))
                 .toList();
 
