@@ -3,6 +3,7 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.Servers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,7 @@ class ComposeGuideTest extends ComposeScene {
         List<String> ids = fleet.instances().stream().map(Fleet.Instance::id).toList();
         guide.with("FIRST_ID", ids.get(0))
                 .with("SECOND_ID", ids.get(1))
-                .with("etcdctl", "etcdctl --endpoints " + etcd.url());
+                .with("etcdctl", Servers.program("etcd-client", "etcdctl") + " --endpoints " + etcd.url());
         startWithoutRollcall(hosts, ids);
 
         try (ShopTraffic traffic = new ShopTraffic(fleet, fleet.balancer()::registered)) {
