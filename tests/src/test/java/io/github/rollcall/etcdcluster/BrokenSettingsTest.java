@@ -10,6 +10,9 @@ import io.github.rollcall.harness.MetadataServer.Mood;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -171,6 +174,29 @@ class BrokenSettingsTest {
         }
     }
 
+    @Test
+    void aDiskThatIsEmptiedWhileAwsHangsGetsNoParameters() throws IOException {
+        stopOneOfThreeMembers();
+        try (ServerSocket aws = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                InProcess.Run run = start(InProcess.script("EtcdAwsCluster"), node.dataDir, NO_METADATA)
+                        .args(
+                                "--endpoint-url",
+                                "http://127.0.0.1:" + aws.getLocalPort(),
+                                "--aws-retries",
+                                "0",
+                                "--wait",
+                                "0s")
+                        .start()) {
+            aws.setSoTimeout(120_000);
+            Socket request = aws.accept();
+            Files.move(node.dataDir.resolve("member"), empty.resolve("aside"));
+            request.close();
+
+            assertThat(run.exit()).as("%s", run).isNotZero();
+            assertThat(run.out()).isEmpty();
+        }
+    }
+
     private static Stream<Row> rows() {
         return TABLE.lines()
                 .map(line -> line.split(" *\\| *", -1))
@@ -209,6 +235,10 @@ class BrokenSettingsTest {
 
     /** Returns the unit's command with the guide's settings and these changes. */
     private InProcess start(Path dataDir, String... mistakes) {
+        return start(lab.bare(node), dataDir, mistakes);
+    }
+
+    private InProcess start(InProcess command, Path dataDir, String... mistakes) {
         Map<String, String> variables = new HashMap<>(settings);
         Stream.of(mistakes).forEach(line -> assign(variables, line));
         List<String> options = new ArrayList<>(lab.plainOptions(dataDir));
@@ -216,7 +246,7 @@ class BrokenSettingsTest {
         // The parser reads these two variables from the process, so a tool in this process needs the options.
         options.add("--client-scheme=" + variables.get("ETCD_CLIENT_SCHEME"));
         options.add("--peer-scheme=" + variables.get("ETCD_PEER_SCHEME"));
-        InProcess tool = lab.bare(node).on(metadata).args("--startup-patience", "0s");
+        InProcess tool = command.on(metadata).args("--startup-patience", "0s");
         for (Map.Entry<String, String> variable : variables.entrySet()) {
             tool = tool.env(variable.getKey(), variable.getValue());
         }

@@ -10,6 +10,7 @@ import io.github.rollcall.etcdcluster.internal.start.ObservationAge;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -135,7 +136,16 @@ final class ClusterJoiner implements AutoCloseable {
             observer.options().token = ClusterOptions.FALLBACK_TOKEN;
         }
         dependencies.confirm(unprobed, observer.log());
-        return bootstrap.prepare(bootstrap.observe(unprobed));
+        ClusterView view = bootstrap.observe(unprobed);
+        return hasLostData(view) ? Optional.empty() : bootstrap.prepare(view);
+    }
+
+    /** The disk can be emptied while AWS or a peer is slow. etcd would then start with its old member ID and no log, and crash. */
+    private boolean hasLostData(ClusterView view) {
+        ClusterOptions options = observer.options();
+        return view.data().isInitialised()
+                && Files.notExists(options.dataDir().resolve("member"))
+                && !DataDirectory.read(options.dataDir(), options.walDir()).isInitialised();
     }
 
     /** Takes one step. Returns the lines to print, or empty if the group must be observed again. */
