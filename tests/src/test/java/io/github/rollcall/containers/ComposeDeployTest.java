@@ -339,7 +339,9 @@ class ComposeDeployTest {
         try (ToolRunner.Run run = deploy(0).start()) {
             assertThat(run.exit()).as("%s", run).isZero();
         }
-        assertThat(docker.docker("events", "--since", "1h", "--until", "0s", "--filter", "container=shop-api-1"))
+        // Docker rounds a relative time down to a whole second, which can omit the last events.
+        String end = String.valueOf(System.currentTimeMillis() / 1000 + 2);
+        assertThat(docker.docker("events", "--since", "1h", "--until", end, "--filter", "container=shop-api-1"))
                 .containsSubsequence("health_status: unhealthy", "container kill");
     }
 }
