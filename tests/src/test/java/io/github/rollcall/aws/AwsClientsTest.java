@@ -55,6 +55,8 @@ class AwsClientsTest {
     @AfterEach
     void close() {
         aws.close();
+        System.clearProperty("aws.accessKeyId");
+        System.clearProperty("aws.secretAccessKey");
         // What a variable that is set to nothing leads to.
         System.clearProperty("aws.ignoreConfiguredEndpointUrls");
         System.clearProperty("aws.profile");

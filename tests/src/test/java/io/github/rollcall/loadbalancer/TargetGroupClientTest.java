@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,12 +33,6 @@ class TargetGroupClientTest {
 
     private final AwsProxy aws = AwsProxy.before(Moto.shared());
 
-    @BeforeEach
-    void credentials() {
-        System.setProperty("aws.accessKeyId", "AKIAROLLCALLTEST");
-        System.setProperty("aws.secretAccessKey", "test");
-    }
-
     @AfterEach
     void close() {
         aws.close();
@@ -49,7 +42,7 @@ class TargetGroupClientTest {
         return new AwsClients(
                 new AwsClients.Settings(Moto.REGION, aws.url(), Duration.ofSeconds(30), 0),
                 new InstanceMetadataClient(Map.of("AWS_EC2_METADATA_DISABLED", "true")),
-                Map.of());
+                Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test"));
     }
 
     private TargetGroupClient group(TargetGroupIpAddressTypeEnum addresses) {

@@ -42,11 +42,10 @@ abstract class LoadBalancerApiScene {
     }
 
     LoadBalancerApis all(double rate, int retries, Runnable requireLeader) {
-        System.setProperty("aws.accessKeyId", "AKIAROLLCALLTEST");
-        System.setProperty("aws.secretAccessKey", "test");
+        Map<String, String> keys = Map.of("AWS_ACCESS_KEY_ID", "AKIAROLLCALLTEST", "AWS_SECRET_ACCESS_KEY", "test");
         AwsClients.Settings settings = new AwsClients.Settings(null, aws.url(), Duration.ofSeconds(30), retries);
         InstanceMetadataClient nowhere = new InstanceMetadataClient(Map.of("AWS_EC2_METADATA_DISABLED", "true"));
-        return new LoadBalancerApis(new AwsClients(settings, nowhere, Map.of()), rate, requireLeader);
+        return new LoadBalancerApis(new AwsClients(settings, nowhere, keys), rate, requireLeader);
     }
 
     static LoadBalancerId name(Kind kind, String name) {
