@@ -620,7 +620,11 @@ needs_no_marker() {
 
 # A replica without a health check is removed without a wait, although its fixed port may be the only member that works.
 protect_unchecked_replicas() {
-  case $verdict:${reason:-} in unverified:*"does not exist"* | unverified:*" is out of service"*) ;; *) return 0 ;; esac
+  case $verdict:$working_caller:${reason:-} in
+    # A target that only the deployer cannot find may be in another account.
+    unverified:as_lbmanager:*"does not exist"* | unverified:*" is out of service"*) ;;
+    *) return 0 ;;
+  esac
   for container in $adopted; do
     inspect "$container"
     [ "$state" != "running " ] || [ -z "$(fixed_ports "$container")" ] || keep_unconfirmed_replicas

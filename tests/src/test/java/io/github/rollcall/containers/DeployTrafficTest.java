@@ -365,13 +365,21 @@ class DeployTrafficTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"api does not exist, 1, 4", "api-2 is out of service, 1, 4", "refused by AWS, 0, 2"})
-    void aLiveReplicaWithoutAHealthCheckStaysIfAwsRejectsItsReplacement(String reason, int exit, int replicas)
-            throws IOException {
+    @CsvSource({
+        "10, api does not exist, 1, 4",
+        "'', api does not exist, 0, 2",
+        "'', api-2 is out of service, 1, 4",
+        "'', refused by AWS, 0, 2"
+    })
+    void aLiveReplicaWithoutAHealthCheckStaysIfAwsRejectsItsReplacement(
+            String asLbmanager, String reason, int exit, int replicas) throws IOException {
         Files.writeString(world.resolve("c001"), "unchecked\n");
         Files.writeString(world.resolve("c002"), "unchecked\n");
 
-        assertThat(adopt("10").env("REASON", reason).run().exit()).isEqualTo(exit);
+        deployWithOlderCommand("78 failed");
+        ToolRunner deployment = deploy(asLbmanager, "10").env("OLD_LABEL", "").env("REASON", reason);
+
+        assertThat(deployment.run().exit()).isEqualTo(exit);
         assertThat(DeployInterruptionTest.containers(world)).hasSize(replicas);
     }
 }
