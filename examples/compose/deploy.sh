@@ -21,7 +21,7 @@ Usage: deploy.sh SERVICE
 Replaces the replicas of a Compose service without a gap. Run it in the folder of compose.yaml. If it is interrupted, run it again.
 The service needs a health check that fails while /dev/shm/draining exists. It may name a range of host ports, but no fixed port.
 If you start the service with -f, --env-file or -p, set the same values in COMPOSE_FILE, COMPOSE_ENV_FILES or COMPOSE_PROJECT_NAME.
-It deploys the image that this host already has. For a newer one, first run docker compose build SERVICE or docker compose pull SERVICE.
+By default, it pulls or builds only a missing image. To update an image, first run docker compose build SERVICE or docker compose pull SERVICE.
 
   JOIN_SECONDS    how long the load balancer needs to send traffic to a new target (default: 60)
   DRAIN_SECONDS   how long requests still arrive after a target is deregistered (default: 30)
