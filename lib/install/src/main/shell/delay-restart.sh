@@ -2,6 +2,7 @@
 # Waits 5 seconds after elb-presence has failed, because systemd runs no command if a unit is stopped during RestartSec=.
 # If the unit is stopped meanwhile, this script creates a folder for deregister-after-failure.sh. Runs as root in ExecStopPost=.
 
+# systemd does not restart the unit after these exit codes.
 case $EXIT_STATUS in 0 | 64) exit 0 ;; esac
 for pause in 0 1 1 1 1 1; do
   sleep $pause

@@ -43,11 +43,12 @@ withdraw_because() {
   exit 0
 }
 
-# If the next process fails, nothing withdraws the old keys. The time of the file says when they have expired and drained.
+# If the next process fails, nothing withdraws the old keys. The modification time of $handover says when they have expired and drained.
 # A temporary unit delays a stop of the service until that time, or until ExecStartPost= deletes the file.
 # With KillSignal=SIGCONT, a stop of the temporary unit waits for its loop to end.
 guard_service() {
   touch -d "$drain seconds" "$handover" || return
+  # At shutdown, lbmanager, the network and the services that precede this unit must also outlast the drain.
   held="lbmanager.service network-online.target $(show After | tr " " "\n" | grep -x "[[:alnum:]:_.@-]*[.]service" | xargs)"
   systemd-run --quiet --no-block --collect --unit "rollcall-drain-$INVOCATION_ID" --description "Drain of the old keys of %n" \
     -p PartOf="$service" -p After="$service" -p After="$held" -p KillSignal=SIGCONT -p TimeoutStopSec=$((drain + 5)) /bin/sh -c \
@@ -57,12 +58,14 @@ guard_service() {
 }
 
 restarts_alone || exit 0
+# The old keys can get traffic for this many seconds, including a margin.
 drain=$(($(seconds_of_option --ttl @DEFAULT_TTL@) + $(seconds_of_option --linger 0) + 2))
 
 # A later ExecStop= would expect a running tool. With another Type=, the file would be deleted before the next process is ready.
 show ExecStop | tail -n 1 | grep -q rollcall-handover || withdraw_because "a drop-in has added ExecStop="
 show Type | grep -q notify || withdraw_because "a drop-in has changed Type="
 [ "$drain" -lt "$(seconds "$(show TimeoutStopUSec)" 180)" ] || withdraw_because "TimeoutStopSec= does not exceed $drain seconds"
+# After a notice, the status that the tool reports to systemd begins with "absent".
 ! show StatusText | grep -q "^absent" || withdraw_because "the instance has a notice"
 
 # Check again after a second, because the job of another unit can arrive later than the job of this unit.

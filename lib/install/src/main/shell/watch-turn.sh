@@ -1,6 +1,8 @@
 #!/bin/sh
 # Tells elb-presence whether its unit restarts or stops, because only a restart waits for its turn. Runs as root in ExecStop=.
+# It creates the file /run/rollcall-restart-ID or /run/rollcall-stop-ID for the tool.
 # During the wait, it also starts the backends that systemd holds back until the service has restarted.
+# A backend is a service that $service is ordered after.
 # watch-start.sh finds this script by the text "rollcall-restart-" and appends " wait", so the script must end with "&".
 
 PATH=/usr/bin:/bin
@@ -122,6 +124,7 @@ queue_failed_backends() {
     ! is_among "$backend" "$left_to_systemd" || continue
     progress=$(show SubState "$backend")/$(show Job "$backend")
     case $progress in
+      # Stop watching a backend that has failed or has a new job, such as a stop by an operator.
       running/?* | failed/) left_to_systemd="$left_to_systemd $backend" ;;
     esac
     [ "$progress" = failed/ ] || continue
