@@ -31,6 +31,12 @@ record InlineScript(String name, List<String> lines) {
         List<String> lines = new ArrayList<>();
         for (String line : text.lines().toList()) {
             String[] codeAndUnit = line.split(" # only in ", 2);
+            if (codeAndUnit.length > 1) {
+                assertThat(GeneratedUnit.ALL)
+                        .as("the unit that a line of %s is for", name)
+                        .extracting(known -> known.path().getFileName().toString())
+                        .contains(codeAndUnit[1]);
+            }
             if (!line.matches("\\s*(#.*)?") && (codeAndUnit.length == 1 || codeAndUnit[1].equals(unit))) {
                 assertThat(codeAndUnit[0])
                         .as("%s must have no single quote and no unknown placeholder", name)
