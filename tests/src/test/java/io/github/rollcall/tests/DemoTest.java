@@ -36,6 +36,10 @@ class DemoTest {
     private static final Duration PATIENCE = ToolRunner.LONG_PATIENCE;
     private static final String WAITING = "Press Enter to continue.";
 
+    /** Gives a starting etcd node longer time limits, because the demo shares the processors with the boot scenes. */
+    private static final String PATIENT_START =
+            "case $0$* in */etcd-aws-cluster*--output*) set -- \"$@\" --peer-timeout 5s --wait 5m ;; esac\n";
+
     private Run demo;
 
     /** A PATH with a {@code jbang} that starts the tools without JBang, which costs a processor seconds less each. */
@@ -47,7 +51,8 @@ class DemoTest {
                 "lbmanager", ToolRunner.withoutJbang("LbManager"));
         for (Map.Entry<String, ToolRunner> tool : tools.entrySet()) {
             String command = "'" + String.join("' '", tool.getValue().words()) + "'";
-            Programs.write(folder.resolve(tool.getKey()), "#!/bin/sh\nexec " + command + " \"$@\"\n");
+            String script = "#!/bin/sh\n" + PATIENT_START + "exec " + command + " \"$@\"\n";
+            Programs.write(folder.resolve(tool.getKey()), script);
         }
         String plain =
                 Packed.jbang("$JAVA_HOME/bin/java", ToolRunner.jbangsOwnJars().toString());
@@ -266,6 +271,7 @@ class DemoTest {
             demo.type("\n");
         }
         Awaitility.await("part " + n).atMost(PATIENCE).until(() -> demo.out().split(WAITING, -1).length > n);
+        assertThat(demo.out()).doesNotContain("this part failed");
     }
 
     private void awaitOutput(String text) {
