@@ -156,6 +156,7 @@ explain_registration_by_hand() {
   port=$(fixed_ports $adopted)
   group=$(printf '%s\n' "$new_targets" | grep -oE 'alb/[a-z0-9-]+/[A-Za-z0-9-]+' | sort -u)
   case $port in "" | *"$newline"*) port=PORT ;; esac
+  case ${reason:-} in *"does not exist"*) group= ;; esac
   case $group in "" | *"$newline"*) group=alb/REGION/TARGET_GROUP ;; esac
   say "warning: if the old replicas were registered by hand, lbmanager may have deregistered them; \
 to restore the registration, write its key, as in: etcdctl put /lbManager/$group/multiple/INSTANCE_ID:$port ''; \
@@ -173,8 +174,8 @@ require_new_replicas() {
 # Sets labels to the labels of these containers, and targets to those labels that announce them.
 read_labels() {
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
-  # Users switch a label off with a prefix in its name, or with a value such as none.
-  labels=$(printf '%s\n' "$labels" | grep -viE '^[^=]+[._-]rollcall\.|="(none|off|no|false|disabled)"$') || true
+  # Users switch a label off by adding text around its name, or with a value such as none.
+  labels=$(printf '%s\n' "$labels" | grep -viE '^[^=]*([._#-]rollcall\.|\.announce[._-][a-z]+=|="#|="(none|off|no|false|disabled)"$)') || true
   targets=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce="? *[^" ]') || true
 }
 
@@ -271,12 +272,18 @@ is_health_known() {
   ! rows_show 'unknown|-' $new $old
 }
 
+# Succeeds if all members are instance IDs, which only the instance's account can register. An address can be in any account.
+stays_in_one_account() {
+  set -- $new
+  [ -n "$(docker port "$1")" ] && ! printf '%s\n' "$old_targets" "$new_targets" | grep -Eq 'route53/|/(multiple|single)/ip'
+}
+
 # Succeeds if this release asks for a new target group, but lbmanager has registered it nowhere. 77 means that a target is unreadable.
 is_release_unregistered() {
   rows=$report
   case $code:$added_labels in 77:* | *:) return 1 ;; esac
-  case $new_targets in *elb/* | *route53/*) return 1 ;; esac
-  ! rows_show . $new
+  case $new_targets in *elb/*) return 1 ;; esac
+  stays_in_one_account && ! rows_show . $new
 }
 
 # Takes the place of etcd-presence --status if that command cannot verify. It sets the results of ask_aws.
@@ -620,14 +627,15 @@ needs_no_marker() {
 
 # A replica without a health check is removed without a wait, although its fixed port may be the only member that works.
 protect_unchecked_replicas() {
-  case $verdict:$working_caller:${reason:-} in
-    # A target that only the deployer cannot find may be in another account.
-    unverified:as_lbmanager:*"does not exist"* | unverified:*" is out of service"*) ;;
+  case $verdict:${reason:-} in
+    unverified:*" is out of service"*) ;;
+    # The deployer's credentials can belong to another account. The variable instance is set if lbmanager's credentials were used.
+    unverified:*"does not exist"*) [ -n "$instance" ] && stays_in_one_account || return 0 ;;
     *) return 0 ;;
   esac
   for container in $adopted; do
     inspect "$container"
-    [ "$state" != "running " ] || [ -z "$(fixed_ports "$container")" ] || keep_unconfirmed_replicas
+    if [ "$state" = "running " ] && [ -n "$(fixed_ports "$container")" ]; then keep_unconfirmed_replicas; fi
   done
 }
 

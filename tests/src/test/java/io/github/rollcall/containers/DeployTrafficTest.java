@@ -296,6 +296,7 @@ class DeployTrafficTest {
     @CsvSource({
         "rollcall.80.anounce=\"alb/us-east-1/api/multiple\", 0, rolled back, 2",
         "rollcall.80.announce=\"alb/us-east-1/apl/multiple\", 78, rolled back, 4",
+        "rollcall.80.announce=\"alb/us-east-1/theirs/multiple/ip\", 78, unverified, 2",
         "rollcall.80.announce=\"alb/us-east-1/denied/multiple\", 77, unverified, 2",
         "rollcall.80.announce=\"elb/us-east-1/web/multiple\", 0, deployed, 2"
     })
@@ -310,6 +311,9 @@ class DeployTrafficTest {
         "rollcall.80.announce=\"\"",
         "rollcall.enable=\"true\"",
         "rollcall.80.announce=\"none\"",
+        "rollcall.80.announce=\"#alb/us-east-1/api/multiple\"",
+        "rollcall.80.announce.old=\"alb/us-east-1/api/multiple\"",
+        "_rollcall.80.announce=\"alb/us-east-1/api/multiple\"",
         "disabled.rollcall.80.announce=\"alb/us-east-1/api/multiple\""
     })
     void aReleaseWithoutALabelIsDeployedWithAWarning(String label) throws IOException {
@@ -381,5 +385,22 @@ class DeployTrafficTest {
 
         assertThat(deployment.run().exit()).isEqualTo(exit);
         assertThat(DeployInterruptionTest.containers(world)).hasSize(replicas);
+    }
+
+    /** The second run gets exit code 11, because some old replicas are now announced in the missing target too. */
+    @Test
+    void aMistypedFirstLabelIsAlsoRefusedInASecondRun() throws IOException {
+        Files.writeString(world.resolve("c001"), "unchecked\n");
+        Files.writeString(world.resolve("c002"), "unchecked\n");
+        deployWithOlderCommand("78 failed");
+
+        for (String code : List.of("10", "11")) {
+            ToolRunner deployment = deploy(code, code).env("OLD_LABEL", "");
+            ToolRunner.Run run = deployment.env("REASON", "api does not exist").run();
+
+            assertThat(run.exit()).as("%s", run).isEqualTo(1);
+            assertThat(run.err()).doesNotContain("put /lbManager/alb/us-east-1/api");
+            assertThat(DeployInterruptionTest.containers(world)).containsKeys("c001", "c002");
+        }
     }
 }

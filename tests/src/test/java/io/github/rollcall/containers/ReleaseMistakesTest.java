@@ -64,7 +64,7 @@ class ReleaseMistakesTest {
             rollcall.80.announce=route53/us-east-1/Z2/example.com/multiple, Z2
             """)
     void aMistakeInAnyPartIsNamedAndKeepsAReplicaThatServes(String label, String named) {
-        for (String oldLabel : List.of(ADMIN, labels("elb:classic"), labels("route53:Z1/example.com"))) {
+        for (String oldLabel : List.of(ADMIN, labels("elb:classic"))) {
             ReplacementReport report = judge(Set.of(3000), label, oldLabel);
 
             assertThat(report.exitCode()).as("%s after %s", report, oldLabel).isEqualTo(14);
@@ -95,6 +95,16 @@ class ReleaseMistakesTest {
             a value that means off,          admin,                   rollcall.announce=none, 10, false
             a name that means off,           admin, x-rollcall.announce=alb/us-east-1/admin/multiple, 10, false
             the access is lost in a move,    denied,                  denied2,                11, false
+            a suffix that means off,         admin, rollcall.announce.old=alb/us-east-1/admin/multiple, 10, false
+            a name that is hidden,           admin, _rollcall.announce=alb/us-east-1/admin/multiple, 10, false
+            a value that is commented out,   admin, rollcall.announce=#alb/us-east-1/admin/multiple, 10, false
+            a port in the wrong place,       admin, rollcall.announce.80=alb/us-east-1/admin/multiple, 14, true
+            a denied classic one is renamed, admin elb:denied,        admin elb:denied2,      10, false
+            a missing target is renamed too, admin admim,             other othr,             10, false
+            an invalid target is renamed too, admin abl:x,            other abl:y,            0,  false
+            one of two moves is mistyped,    admin rejecting,         other othr,             14, true
+            a mistyped zone,                 route53:Z1/example.com,  route53:Z2/example.com, 14, true
+            an invalid label after a zone,   route53:Z1/example.com,  abl:admin,              14, true
             a foreign label,                 admin,                   chat.announce=yes,      10, false
             one of two targets is removed,   admin other,             other,                  0,  false
             one of two targets is mistyped,  admin other,             admim other,            14, true
@@ -119,7 +129,7 @@ class ReleaseMistakesTest {
         "admin, 0",
         "rejecting, 14",
         "slow, 14",
-        "empty, 14",
+        "empty, 10",
         "down, 10",
         "denied, 10",
         "admim, 10",
@@ -154,6 +164,19 @@ class ReleaseMistakesTest {
 
         assertThat(report.exitCode()).isEqualTo(exitCode);
         assertThat(report.reason()).contains("--host-ip").doesNotContain(MISTAKE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alb/us-east-1/admin/multiple, alb/us-east-1/theirs/multiple/ip",
+        "alb/us-east-1/admin/multiple/ip, alb/us-east-1/theirs/multiple",
+        "route53/us-east-1/Z1/example.com/multiple, elb/us-east-1/theirs/multiple"
+    })
+    void anAddressCanMoveBetweenAccounts(String before, String after) {
+        ReplacementReport report = judge(Set.of(), LABEL + after, LABEL + before);
+
+        assertThat(report.exitCode()).as("%s", report).isEqualTo(10);
+        assertThat(report.reason()).containsPattern("theirs: .*does not exist");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.internal.status;
 
+import io.github.rollcall.membership.internal.MemberReading;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,16 @@ record LabelChange(List<ContainerTargets> newReplicas, List<String> ignored, Lis
                 .filter(target -> !oldReplicas.stream().allMatch(old -> old.announces(target.balancer())))
                 .toList();
         return new LabelChange(newReplicas, List.copyOf(ignored.values()), added);
+    }
+
+    /** Returns true if the release adds an existing load balancer for each one that it leaves. A further mistake then loses no traffic. */
+    boolean replaces(List<TargetReading> left) {
+        long existing = countBalancers(added.stream().filter(one -> one.reading() instanceof MemberReading.Known));
+        return existing > 0 && existing >= countBalancers(left.stream().filter(one -> !one.isMissing()));
+    }
+
+    private static long countBalancers(Stream<TargetReading> targets) {
+        return targets.map(TargetReading::balancer).distinct().count();
     }
 
     /** Returns one sentence for each added target that is ignored or does not exist. */

@@ -93,7 +93,8 @@ public record ReplacementReport(int exitCode, String reason) {
             if (isLeft.test(balancer)) {
                 LabelChange change =
                         LabelChange.between(select(oldReplicas, one -> one.announces(balancer)), newReplicas, allOfNew);
-                findings.add(Finding.of(ReplacementRule.judgeLeaving(balancer, readings(ofOld), change), change));
+                List<TargetReading> left = select(all, one -> isLeft.test(one.balancer()));
+                findings.add(Finding.of(ReplacementRule.judgeLeaving(balancer, left, change), change));
                 continue;
             }
             TargetReading sample = (ofNew.isEmpty() ? ofOld : ofNew).get(0);

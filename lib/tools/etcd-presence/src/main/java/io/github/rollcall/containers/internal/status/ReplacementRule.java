@@ -55,15 +55,23 @@ final class ReplacementRule {
         return verdict == Verdict.NO_ACCESS && oldReplicas.isEmpty() ? Verdict.NOTHING_TO_KEEP : verdict;
     }
 
-    /** Returns the verdict for a load balancer in which only old replicas are announced. */
-    static Verdict judgeLeaving(String balancer, List<MemberReading> oldReplicas, LabelChange change) {
-        Verdict withoutNew = judge(oldReplicas, List.of());
-        if (!change.ignored().isEmpty()) {
+    /**
+     * Returns the verdict for a load balancer in which only old replicas are announced.
+     *
+     * @param left the old replicas in all such load balancers
+     */
+    static Verdict judgeLeaving(String balancer, List<TargetReading> left, LabelChange change) {
+        List<TargetReading> old =
+                left.stream().filter(one -> one.balancer().equals(balancer)).toList();
+        Verdict withoutNew = judge(old.stream().map(TargetReading::reading).toList(), List.of());
+        boolean isReplaced = change.replaces(left);
+        if (!isReplaced && !change.ignored().isEmpty()) {
             return withoutNew == Verdict.NOTHING_TO_KEEP ? withoutNew : Verdict.MISTAKE;
         }
-        if (!change.mistakes().isEmpty() || awaitsRegistration(change.added())) {
+        boolean isMistyped = !isReplaced && change.added().stream().anyMatch(one -> isMissingEverywhere(one, old));
+        if (isMistyped || awaitsRegistration(change.added(), Set.of(State.ABSENT, State.DRAINING, State.INITIAL))) {
             return switch (withoutNew) {
-                case KEEP -> change.mistakes().isEmpty() ? Verdict.KEEP : Verdict.MISTAKE;
+                case KEEP -> isMistyped ? Verdict.MISTAKE : Verdict.KEEP;
                 // If the old load balancer cannot be found either, both may be in another account.
                 case NO_ACCESS -> Verdict.NOTHING_TO_KEEP;
                 default -> withoutNew;
@@ -73,9 +81,20 @@ final class ReplacementRule {
             return withoutNew;
         }
         if (change.added().stream().noneMatch(TargetReading::isDenied)) {
-            return Verdict.READY;
+            return change.added().stream().anyMatch(TargetReading::isMissing) ? Verdict.NOTHING_TO_KEEP : Verdict.READY;
         }
-        return withoutNew == Verdict.NO_ACCESS ? withoutNew : Verdict.NOTHING_TO_KEEP;
+        // A deployer needs no permission for a load balancer whose member is the whole host.
+        boolean needsAccess = old.stream().anyMatch(TargetReading::isOwn);
+        return needsAccess && withoutNew == Verdict.NO_ACCESS ? withoutNew : Verdict.NOTHING_TO_KEEP;
+    }
+
+    /**
+     * Returns true if a missing target cannot be in another account either. Any account can register an address, but only the
+     * instance's own account can register its ID. The ID of a hosted zone is global, so a zone of another account is denied instead.
+     */
+    private static boolean isMissingEverywhere(TargetReading added, List<TargetReading> old) {
+        return added.isMissing()
+                && (added.isRecord() || (added.isInstance() && old.stream().anyMatch(TargetReading::isInstance)));
     }
 
     /**
@@ -86,7 +105,9 @@ final class ReplacementRule {
         if (!change.ignored().isEmpty() && change.added().isEmpty()) {
             return Verdict.MISTAKE;
         }
-        return awaitsRegistration(change.added()) ? Verdict.KEEP : Verdict.READY;
+        // An absent member proves nothing, because the deployer's account can have another target group of the same
+        // name.
+        return awaitsRegistration(change.added(), Set.of(State.INITIAL)) ? Verdict.KEEP : Verdict.READY;
     }
 
     /** A label can still name the load balancer without yielding a member, for example if the host's address is unknown. */
@@ -96,13 +117,12 @@ final class ReplacementRule {
     }
 
     /** An unhealthy or unused member does not count, because a deliberate move can end in these states. */
-    private static boolean awaitsRegistration(List<TargetReading> added) {
+    private static boolean awaitsRegistration(List<TargetReading> added, Set<State> pending) {
         return !added.isEmpty()
                 && added.stream()
                         .allMatch(target -> target.isOwn()
                                 && target.reading() instanceof MemberReading.Known known
-                                && Set.of(State.ABSENT, State.DRAINING, State.INITIAL)
-                                        .contains(known.health().state()));
+                                && pending.contains(known.health().state()));
     }
 
     /** Returns the verdict for a service, from those of its load balancers. */

@@ -79,6 +79,14 @@ record TargetReading(ContainerTargets container, Announcement announcement, Memb
         return reading instanceof MemberReading.Unknown unknown && unknown.isMissing();
     }
 
+    boolean isInstance() {
+        return announcement.member().member().id().startsWith("i-");
+    }
+
+    boolean isRecord() {
+        return announcement.member().balancer().type() == BalancerType.ROUTE53;
+    }
+
     /** Returns true if the member is the container, and not the whole host. */
     boolean isOwn() {
         return container.ownAnnouncements().contains(announcement);
@@ -107,8 +115,7 @@ record TargetReading(ContainerTargets container, Announcement announcement, Memb
     String health() {
         MemberHealth.State state =
                 reading instanceof MemberReading.Known known ? known.health().state() : MemberHealth.State.UNKNOWN;
-        boolean isRecord = announcement.member().balancer().type() == BalancerType.ROUTE53;
-        return isRecord && state == MemberHealth.State.IN_SERVICE ? "listed" : state.words();
+        return isRecord() && state == MemberHealth.State.IN_SERVICE ? "listed" : state.words();
     }
 
     /** Returns AWS's reason for the state, or the failure of the request. */
