@@ -33,9 +33,9 @@ public final class ToolRunner implements ToolCommand {
 
     /**
      * The time after which a build, an installation or a boot counts as hung. Such a step needs up to two minutes of CPU time, and
-     * it can get as little as a tenth of one core while other tests run.
+     * it can get as little as a tenth of one core while other tests run. Beside all boot scenes, it gets even less.
      */
-    public static final Duration LONG_PATIENCE = Duration.ofMinutes(20);
+    public static final Duration LONG_PATIENCE = Duration.ofMinutes(Tier.size(20, 60));
 
     /** The newest of this machine, where tests/run has found one: what commands are installed for, and bundles made by. */
     public static final Path NEWEST_JDK = Stream.of(

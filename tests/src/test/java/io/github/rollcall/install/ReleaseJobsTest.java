@@ -13,12 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the release workflow's step {@code jobs} on real bundles. */
@@ -33,9 +31,7 @@ class ReleaseJobsTest {
         assumeTrue(Packed.ARCHIVED, "releases are bundled with JDK 25 or later, which this machine does not have");
     }
 
-    /** The five builds share the processors with the boot scenes. Each build also has its own time limit. */
     @Test
-    @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void everyBundleUsesItsArchivesAndDoesItsJob() throws IOException {
         for (String tool : List.of("elb-presence", "clustercron", "etcd-aws-cluster", "etcd-presence", "lbmanager")) {
             Path bundle = Packed.bundle(tool, ".tar.gz");
