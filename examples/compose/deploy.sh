@@ -175,7 +175,8 @@ require_new_replicas() {
 read_labels() {
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
   # Users switch a label off by adding text around its name, or with a value such as none.
-  labels=$(printf '%s\n' "$labels" | grep -viE '^[^=]*([._#-]rollcall\.|\.announce[._-][a-z]+=|="#|="(none|off|no|false|disabled)"$)') || true
+  labels=$(printf '%s\n' "$labels" |
+    grep -viE '^[^=]*([._#-]rollcall\.|\.announce[._-][a-z]+=|="(#[^, \\]*[, ]*)+"$|="(none|off|no|false|disabled)"$)') || true
   targets=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce="? *[^" ]') || true
 }
 

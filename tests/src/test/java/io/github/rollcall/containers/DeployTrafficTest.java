@@ -403,4 +403,12 @@ class DeployTrafficTest {
             assertThat(DeployInterruptionTest.containers(world)).containsKeys("c001", "c002");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"'#alb/us-east-1/old/multiple,'", "'# '", "'#comment\\n'"})
+    void aTargetAfterACommentIsStillVerified(String comment) throws IOException {
+        String label = "rollcall.80.announce=\"" + comment + "alb/us-east-1/api/multiple\"";
+
+        assertResult(deploy("", "14").env("LABEL", label), "rolled back", 4);
+    }
 }

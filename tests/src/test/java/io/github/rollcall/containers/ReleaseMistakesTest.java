@@ -103,6 +103,8 @@ class ReleaseMistakesTest {
             a missing target is renamed too, admin admim,             other othr,             10, false
             an invalid target is renamed too, admin abl:x,            other abl:y,            0,  false
             one of two moves is mistyped,    admin rejecting,         other othr,             14, true
+            a typing error beside a new name, admin,      admim route53:Z1/example.org,       14, true
+            an address beside a namesake,    admin, rollcall.announce=alb/us-east-1/empty/multiple/ip, 10, false
             a mistyped zone,                 route53:Z1/example.com,  route53:Z2/example.com, 14, true
             an invalid label after a zone,   route53:Z1/example.com,  abl:admin,              14, true
             a foreign label,                 admin,                   chat.announce=yes,      10, false

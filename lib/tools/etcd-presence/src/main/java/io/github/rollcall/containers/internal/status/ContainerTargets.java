@@ -32,8 +32,8 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
             Pattern.compile("(?:^|[,\\s])((?:/[\\w.-]+){1,16}?)/(?:alb|elb|route53)/");
     private static final Pattern TARGET = Pattern.compile("(alb|elb|route53)/[^\\s,]+/(multiple|single)");
     /** Users switch a label off by adding text around its name, or with a value such as "none". deploy.sh has the same pattern. */
-    private static final Pattern SWITCHED_OFF =
-            Pattern.compile("(?i)^[^=]*([._#-]rollcall\\.|\\.announce[._-][a-z]+=|=#|=(none|off|no|false|disabled)$)");
+    private static final Pattern SWITCHED_OFF = Pattern.compile(
+            "(?i)^[^=]*([._#-]rollcall\\.|\\.announce[._-][a-z]+=|=(#[^,\\s]*+[,\\s]*+)++$|=(none|off|no|false|disabled)$)");
 
     /** Returns the given options, completed with the path in the container's labels and with its networks. */
     public static Discovery discovery(Discovery given, ListedContainer container) {

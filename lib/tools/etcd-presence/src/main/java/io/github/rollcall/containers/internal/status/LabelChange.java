@@ -28,9 +28,11 @@ record LabelChange(List<ContainerTargets> newReplicas, List<String> ignored, Lis
         return new LabelChange(newReplicas, List.copyOf(ignored.values()), added);
     }
 
-    /** Returns true if the release adds an existing load balancer for each one that it leaves. A further mistake then loses no traffic. */
+    /** Returns true if the release adds an existing load balancer of the same type for each one that it leaves. */
     boolean replaces(List<TargetReading> left) {
-        long existing = countBalancers(added.stream().filter(one -> one.reading() instanceof MemberReading.Known));
+        long existing = countBalancers(added.stream()
+                .filter(one -> one.reading() instanceof MemberReading.Known)
+                .filter(one -> left.stream().anyMatch(old -> old.type() == one.type())));
         return existing > 0 && existing >= countBalancers(left.stream().filter(one -> !one.isMissing()));
     }
 

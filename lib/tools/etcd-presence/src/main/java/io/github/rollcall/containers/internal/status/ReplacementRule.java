@@ -1,6 +1,5 @@
 package io.github.rollcall.containers.internal.status;
 
-import io.github.rollcall.loadbalancer.MemberHealth.State;
 import io.github.rollcall.loadbalancer.internal.TrafficRule;
 import io.github.rollcall.loadbalancer.internal.TrafficState;
 import io.github.rollcall.membership.internal.MemberReading;
@@ -69,7 +68,7 @@ final class ReplacementRule {
             return withoutNew == Verdict.NOTHING_TO_KEEP ? withoutNew : Verdict.MISTAKE;
         }
         boolean isMistyped = !isReplaced && change.added().stream().anyMatch(one -> isMissingEverywhere(one, old));
-        if (isMistyped || awaitsRegistration(change.added(), Set.of(State.ABSENT, State.DRAINING, State.INITIAL))) {
+        if (isMistyped || awaitsRegistration(change.added(), old)) {
             return switch (withoutNew) {
                 case KEEP -> isMistyped ? Verdict.MISTAKE : Verdict.KEEP;
                 // If the old load balancer cannot be found either, both may be in another account.
@@ -88,13 +87,14 @@ final class ReplacementRule {
         return needsAccess && withoutNew == Verdict.NO_ACCESS ? withoutNew : Verdict.NOTHING_TO_KEEP;
     }
 
-    /**
-     * Returns true if a missing target cannot be in another account either. Any account can register an address, but only the
-     * instance's own account can register its ID. The ID of a hosted zone is global, so a zone of another account is denied instead.
-     */
+    /** The ID of a hosted zone is global, so a zone of another account is denied instead of missing. */
     private static boolean isMissingEverywhere(TargetReading added, List<TargetReading> old) {
-        return added.isMissing()
-                && (added.isRecord() || (added.isInstance() && old.stream().anyMatch(TargetReading::isInstance)));
+        return added.isMissing() && (added.isRecord() || mustShareAccount(added, old));
+    }
+
+    /** Any account can register an address, but only the instance's own account can register its ID. */
+    private static boolean mustShareAccount(TargetReading added, List<TargetReading> old) {
+        return added.isInstance() && old.stream().anyMatch(TargetReading::isInstance);
     }
 
     /**
@@ -105,9 +105,7 @@ final class ReplacementRule {
         if (!change.ignored().isEmpty() && change.added().isEmpty()) {
             return Verdict.MISTAKE;
         }
-        // An absent member proves nothing, because the deployer's account can have another target group of the same
-        // name.
-        return awaitsRegistration(change.added(), Set.of(State.INITIAL)) ? Verdict.KEEP : Verdict.READY;
+        return awaitsRegistration(change.added(), List.of()) ? Verdict.KEEP : Verdict.READY;
     }
 
     /** A label can still name the load balancer without yielding a member, for example if the host's address is unknown. */
@@ -116,13 +114,21 @@ final class ReplacementRule {
                 .anyMatch(replica -> replica.publication().problems().isEmpty() || !replica.mentions(balancer));
     }
 
-    /** An unhealthy or unused member does not count, because a deliberate move can end in these states. */
-    private static boolean awaitsRegistration(List<TargetReading> added, Set<State> pending) {
-        return !added.isEmpty()
-                && added.stream()
-                        .allMatch(target -> target.isOwn()
-                                && target.reading() instanceof MemberReading.Known known
-                                && pending.contains(known.health().state()));
+    private static boolean awaitsRegistration(List<TargetReading> added, List<TargetReading> old) {
+        return !added.isEmpty() && added.stream().allMatch(target -> target.isOwn() && isPending(target, old));
+    }
+
+    private static boolean isPending(TargetReading added, List<TargetReading> old) {
+        if (!(added.reading() instanceof MemberReading.Known known)) {
+            return false;
+        }
+        return switch (known.health().state()) {
+            case INITIAL, DRAINING -> true;
+            // Another account can have a target group of the same name.
+            case ABSENT -> mustShareAccount(added, old);
+            // A deliberate move can end with an unhealthy or unused member.
+            default -> false;
+        };
     }
 
     /** Returns the verdict for a service, from those of its load balancers. */
