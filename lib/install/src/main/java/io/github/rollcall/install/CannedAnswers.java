@@ -4,11 +4,13 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.github.rollcall.tool.DaemonThreads;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
+import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -32,6 +34,8 @@ final class CannedAnswers implements AutoCloseable {
     private CannedAnswers(HttpServer server) throws IOException {
         this.server = server;
         answers.load(new StringReader(Folders.resource("canned-answers.properties")));
+        // After a TLS handshake times out, the JDK's client leaves its connection open, which blocks one thread.
+        server.setExecutor(Executors.newCachedThreadPool(new DaemonThreads("canned-answers")));
         server.createContext("/", this::answer);
         server.start();
     }
