@@ -184,7 +184,7 @@ class RestoreTest {
                 .atMost(Run.PATIENCE)
                 .until(() -> runs.stream().filter(run -> !run.isAlive()).findFirst(), Optional::isPresent)
                 .orElseThrow();
-        assertThat(done.exit()).as("%s", done).isZero();
+        assertThat(done.exit()).as("%s", runs).isZero();
         return runs.indexOf(done);
     }
 
