@@ -66,7 +66,7 @@ abstract class ComposeScene extends UpgradeScene {
     static void setUp(Guide page, Guest host) {
         page.run(host, "/etc/default/lbmanager");
         page.save(host, "name: shop", "compose.yaml");
-        page.run(host, "docker compose up");
+        page.run(host, "docker compose up --detach --wait\n");
     }
 
     void awaitMembers(Guest host, int count) {
