@@ -4,6 +4,7 @@ import io.github.rollcall.membership.internal.MemberReading;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,12 +29,16 @@ record LabelChange(List<ContainerTargets> newReplicas, List<String> ignored, Lis
         return new LabelChange(newReplicas, List.copyOf(ignored.values()), added);
     }
 
-    /** Returns true if the release adds an existing load balancer of the same type for each one that it leaves. */
-    boolean replaces(List<TargetReading> left) {
-        long existing = countBalancers(added.stream()
-                .filter(one -> one.reading() instanceof MemberReading.Known)
-                .filter(one -> left.stream().anyMatch(old -> old.type() == one.type())));
-        return existing > 0 && existing >= countBalancers(left.stream().filter(one -> !one.isMissing()));
+    /**
+     * Returns true if the release adds an existing target for each target that it leaves. Only targets of the old target's kind
+     * count, because a domain name does not replace a load balancer.
+     */
+    boolean replaces(TargetReading old, List<TargetReading> left) {
+        Predicate<TargetReading> isSameKind = one -> one.isRecord() == old.isRecord();
+        long existing = countBalancers(
+                added.stream().filter(isSameKind).filter(one -> one.reading() instanceof MemberReading.Known));
+        return existing > 0
+                && existing >= countBalancers(left.stream().filter(isSameKind).filter(one -> !one.isMissing()));
     }
 
     private static long countBalancers(Stream<TargetReading> targets) {

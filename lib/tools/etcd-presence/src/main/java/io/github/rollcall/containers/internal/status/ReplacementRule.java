@@ -63,7 +63,7 @@ final class ReplacementRule {
         List<TargetReading> old =
                 left.stream().filter(one -> one.balancer().equals(balancer)).toList();
         Verdict withoutNew = judge(old.stream().map(TargetReading::reading).toList(), List.of());
-        boolean isReplaced = change.replaces(left);
+        boolean isReplaced = change.replaces(old.get(0), left);
         if (!isReplaced && !change.ignored().isEmpty()) {
             return withoutNew == Verdict.NOTHING_TO_KEEP ? withoutNew : Verdict.MISTAKE;
         }

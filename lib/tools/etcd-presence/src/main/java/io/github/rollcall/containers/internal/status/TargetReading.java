@@ -83,12 +83,8 @@ record TargetReading(ContainerTargets container, Announcement announcement, Memb
         return announcement.member().member().id().startsWith("i-");
     }
 
-    BalancerType type() {
-        return announcement.member().balancer().type();
-    }
-
     boolean isRecord() {
-        return type() == BalancerType.ROUTE53;
+        return announcement.member().balancer().type() == BalancerType.ROUTE53;
     }
 
     /** Returns true if the member is the container, and not the whole host. */
