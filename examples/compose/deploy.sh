@@ -171,13 +171,17 @@ require_new_replicas() {
   roll_back "the new replicas are not healthy"
 }
 
-# Sets labels to the labels of these containers, and targets to those labels that announce them.
+# Sets labels to one line NAME="WORD" for each word in these containers' labels that can be a target, because it has a slash.
+# Sets targets to the lines that announce the containers.
 read_labels() {
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
-  # Users switch a label off by adding text around its name, or with a value such as none.
-  labels=$(printf '%s\n' "$labels" |
-    grep -viE '^[^=]*([._#-]rollcall\.|\.announce[._-][a-z]+=|="(#[^, \\]*[, ]*)+"$|="(none|off|no|false|disabled)"$)') || true
-  targets=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce="? *[^" ]') || true
+  # Users switch a label off by adding text around its name, or a # before its target.
+  labels=$(printf '%s\n' "$labels" | awk -F= 'tolower($1) !~ /[._#-]rollcall\.|\.announce[._-][a-z]+$/ {
+    if (index($1, "/")) print
+    count = split(substr($0, length($1) + 2), word, /[", ]|\\[nrt]/)
+    for (i = 1; i <= count; i++) if (index(word[i], "/") && word[i] !~ /^#/) print $1 "=\"" word[i] "\""
+  }')
+  targets=$(printf '%s\n' "$labels" | grep -E '^rollcall\.([^=]+\.)?announce=') || true
 }
 
 # Sets new_targets, and these variables:

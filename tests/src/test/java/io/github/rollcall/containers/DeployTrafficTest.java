@@ -311,6 +311,10 @@ class DeployTrafficTest {
         "rollcall.80.announce=\"\"",
         "rollcall.enable=\"true\"",
         "rollcall.80.announce=\"none\"",
+        "rollcall.80.announce=\"0\"",
+        "rollcall.80.announce=\"\\n\"",
+        "'rollcall.80.announce=\",\"'",
+        "rollcall.80.announce=\"# off for now\\n\"",
         "rollcall.80.announce=\"#alb/us-east-1/api/multiple\"",
         "rollcall.80.announce.old=\"alb/us-east-1/api/multiple\"",
         "_rollcall.80.announce=\"alb/us-east-1/api/multiple\"",
@@ -319,6 +323,16 @@ class DeployTrafficTest {
     void aReleaseWithoutALabelIsDeployedWithAWarning(String label) throws IOException {
         assertThat(assertResult(relabel(deploy("", "14"), label), "deployed", 1))
                 .contains("warning: the new replicas have no");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alb/us-east-1/apl/multiple, unverified, 2", "abl/us-east-1/x/multiple, deployed, 1"})
+    void aTargetThatWasAlwaysWrongDoesNotBlockARemoval(String wrong, String result, int polls) throws IOException {
+        ToolRunner deployment = deployWithOlderCommand("78 i-1:32001")
+                .env("OLD_LABEL", "rollcall.80.announce=\"alb/us-east-1/api/multiple," + wrong + "\"")
+                .env("LABEL", "rollcall.80.announce=\"" + wrong + "\"");
+
+        assertResult(deployment, result, polls);
     }
 
     private ToolRunner adopt(String codes) throws IOException {

@@ -93,6 +93,10 @@ class ReleaseMistakesTest {
             a label that is switched off,    admin,                   rollcall.announce=,     10, false
             a label for --label,             admin,                   rollcall.enable=true,   10, false
             a value that means off,          admin,                   rollcall.announce=none, 10, false
+            any other word,                  admin,                   rollcall.announce=0,    10, false
+            two empty variables,             admin,                   'rollcall.announce=,',  10, false
+            a comment with spaces,           admin,          rollcall.announce=# off for now, 10, false
+            one of two targets is off,       admin other, rollcall.announce=alb/us-east-1/admin/multiple none, 0, false
             a name that means off,           admin, x-rollcall.announce=alb/us-east-1/admin/multiple, 10, false
             the access is lost in a move,    denied,                  denied2,                11, false
             a suffix that means off,         admin, rollcall.announce.old=alb/us-east-1/admin/multiple, 10, false
@@ -104,6 +108,9 @@ class ReleaseMistakesTest {
             an invalid target is renamed too, admin abl:x,            other abl:y,            0,  false
             one of two moves is mistyped,    admin rejecting,         other othr,             14, true
             a typing error beside a new name, admin,      admim route53:Z1/example.org,       14, true
+            a typing error beside two new names, admin route53:Z1/a.com, admim route53:Z1/a.org route53:Z1/b.org, 14, true
+            a typing error beside a corrected zone, admin route53:Z2/a.com, admim route53:Z1/a.com, 14, true
+            a move from a classic one,       elb:classic,             other othr,             10, false
             an address beside a namesake,    admin, rollcall.announce=alb/us-east-1/empty/multiple/ip, 10, false
             a mistyped zone,                 route53:Z1/example.com,  route53:Z2/example.com, 14, true
             an invalid label after a zone,   route53:Z1/example.com,  abl:admin,              14, true
@@ -116,6 +123,9 @@ class ReleaseMistakesTest {
             only the invalid target stays,   admin abl:x,             abl:x,                  10, false
             both are in another account,     theirs,                  theirs2,                10, false
             an invalid label without access, denied,                  abl:admin,              14, true
+            an invalid label in another account, theirs,              abl:theirs,             14, true
+            one left group is unreachable,   admin unreachable,       empty,                  15, false
+            the same group rejects it,       rejecting,               rejecting,              14, false
             a missing group in an outage,    unreachable,             admim,                  12, false
             a first label without a fixed port, '',                   admim,                  10, false
             """)
@@ -143,6 +153,47 @@ class ReleaseMistakesTest {
 
         assertThat(report.exitCode()).as("%s", report).isEqualTo(exitCode);
         assertThat(report.reason()).doesNotContain(MISTAKE);
+    }
+
+    @Test
+    void anInvalidFirstLabelIsAMistake() {
+        assertThat(judge(Set.of(3000), labels("abl:admin"), "").reason()).startsWith(MISTAKE);
+    }
+
+    @Test
+    void aFixedPortDoesNotDelayTheRepairOfAnAnnouncedService() {
+        assertThat(judge(Set.of(3000), labels("slow"), labels("down")).exitCode())
+                .isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, 14", "elb:classic, 0"})
+    void aPrefixedNameKeepsTheOldReplicaOnlyBesideATargetGroup(String second, int exitCode) {
+        String target = labels(second).substring(LABEL.length());
+        List<ContainerTargets> replicas = Stream.of(replica("a", 3000, ADMIN), replica("b", 21200, "io." + ADMIN))
+                .map(replica -> replica.label("rollcall.announce", target).with("--announce"))
+                .map(publication -> new ContainerTargets(publication, Set.of()))
+                .toList();
+
+        ReplacementReport report = ReplacementReport.read(new Account(), replicas, List.of("a"), id -> Set.of());
+
+        assertThat(report.exitCode()).as("%s", report).isEqualTo(exitCode);
+    }
+
+    @Test
+    void anUnchangedClassicLoadBalancerIsNotRead() {
+        String label = labels("admin elb:never-read");
+
+        assertThat(judge(Set.of(), label, label).exitCode()).isZero();
+    }
+
+    @Test
+    void theReasonNamesOnlyTheTargetsThatDecide() {
+        String label = labels("other rejecting");
+
+        assertThat(judge(Set.of(), label, label).reason())
+                .contains("/rejecting")
+                .doesNotContain("/other");
     }
 
     @ParameterizedTest
@@ -230,6 +281,7 @@ class ReleaseMistakesTest {
     private static final class Account implements MemberSource {
         @Override
         public Optional<LoadBalancer> find(BalancerKey key) {
+            assertThat(key.name()).isNotEqualTo("never-read");
             if (key.name().startsWith("denied")) {
                 throw new RollcallException(ExitCode.REFUSED, "denied");
             }

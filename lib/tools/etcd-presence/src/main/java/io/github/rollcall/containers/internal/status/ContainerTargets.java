@@ -31,9 +31,9 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
     private static final Pattern PATH_IN_LABEL =
             Pattern.compile("(?:^|[,\\s])((?:/[\\w.-]+){1,16}?)/(?:alb|elb|route53)/");
     private static final Pattern TARGET = Pattern.compile("(alb|elb|route53)/[^\\s,]+/(multiple|single)");
-    /** Users switch a label off by adding text around its name, or with a value such as "none". deploy.sh has the same pattern. */
-    private static final Pattern SWITCHED_OFF = Pattern.compile(
-            "(?i)^[^=]*([._#-]rollcall\\.|\\.announce[._-][a-z]+=|=(#[^,\\s]*+[,\\s]*+)++$|=(none|off|no|false|disabled)$)");
+    private static final Pattern WORD = Pattern.compile("[^,\\s]+");
+    /** Users switch a label off by adding text around its name. deploy.sh has the same pattern. */
+    private static final Pattern HIDDEN_NAME = Pattern.compile("(?i)[._#-]rollcall\\.|\\.announce[._-][a-z]+$");
 
     /** Returns the given options, completed with the path in the container's labels and with its networks. */
     public static Discovery discovery(Discovery given, ListedContainer container) {
@@ -57,16 +57,33 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
     }
 
     private static boolean isSwitchedOff(String name, String value) {
-        return SWITCHED_OFF.matcher(name + "=" + value).find();
+        return HIDDEN_NAME.matcher(name).find()
+                || words(name + " " + value).allMatch(word -> isPlaceholder(word) || word.startsWith("#"));
+    }
+
+    /** Every target has a slash. Users write a word without a slash, such as "none", to leave a target out. */
+    private static boolean isPlaceholder(String word) {
+        return !word.contains("/");
+    }
+
+    private static Stream<String> words(String text) {
+        return WORD.matcher(text).results().map(match -> match.group());
     }
 
     String name() {
         return publication.container().name();
     }
 
-    /** Returns true if a label names the load balancer, even if that label yields no member. */
+    /**
+     * Returns true if a label names the load balancer, even if that label yields no member. A label that looks switched off may be
+     * mistyped. For compatibility, such a label counts only if the container itself is a member of another load balancer.
+     */
     boolean mentions(String balancer) {
-        return labelValues(publication.container().listed()).anyMatch(value -> value.contains(balancer + "/"));
+        return publication.container().listed().labels().entrySet().stream()
+                .filter(label ->
+                        label.getKey().endsWith(".announce") && label.getValue().contains(balancer + "/"))
+                .anyMatch(label -> !isSwitchedOff(label.getKey(), label.getValue())
+                        || !ownAnnouncements().isEmpty());
     }
 
     boolean announces(String balancer) {
@@ -91,6 +108,9 @@ public record ContainerTargets(Publication publication, Set<String> hostAddresse
             } else if (namesTarget || name.endsWith(".announce")) {
                 publication.problems().stream()
                         .filter(problem -> problem.startsWith(label) && !problem.endsWith(Host.NO_ADDRESS))
+                        .filter(problem -> words(value)
+                                .filter(ContainerTargets::isPlaceholder)
+                                .noneMatch(word -> problem.startsWith(label + ": " + Printable.quote(word))))
                         .forEach(problem -> ignored.put(problem.split(" ignored: ", 2)[0], problem));
             }
         });
