@@ -175,8 +175,10 @@ require_new_replicas() {
 # Sets targets to the lines that announce the containers.
 read_labels() {
   labels=$(docker inspect --format '{{range $name, $value := .Config.Labels}}{{printf "%s=%q\n" $name $value}}{{end}}' "$@") || exit
+  # A name with one typing error still has one of our two words.
   # Users switch a label off by adding text around its name, or a # before its target.
-  labels=$(printf '%s\n' "$labels" | awk -F= 'tolower($1) !~ /[._#-]rollcall\.|\.announce[._-][a-z]+$/ {
+  labels=$(printf '%s\n' "$labels" | awk -F= 'tolower($1) ~ /rollcall|announce/ {
+    if (tolower($1) ~ /[._#-]rollcall\.|\.announce[._-][a-z]+$/) next
     if (index($1, "/")) print
     count = split(substr($0, length($1) + 2), word, /[", ]|\\[nrt]/)
     for (i = 1; i <= count; i++) if (index(word[i], "/") && word[i] !~ /^#/) print $1 "=\"" word[i] "\""

@@ -312,6 +312,8 @@ class DeployTrafficTest {
         "rollcall.enable=\"true\"",
         "rollcall.80.announce=\"none\"",
         "rollcall.80.announce=\"0\"",
+        "'#extensions=\"map[x-rollcall.announce:alb/us-east-1/api/multiple]\"'",
+        "com.example.note=\"was in alb/us-east-1/api/multiple\"",
         "rollcall.80.announce=\"\\n\"",
         "'rollcall.80.announce=\",\"'",
         "rollcall.80.announce=\"# off for now\\n\"",
