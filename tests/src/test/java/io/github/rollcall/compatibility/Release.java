@@ -22,7 +22,8 @@ public enum Release {
     V0_12_0("0.12.0", "56d17584"),
     V0_13_0("0.13.0", "0784452c"),
     V0_14_0("0.14.0", "8a0d1357"),
-    V0_15_0("0.15.0", "af9cdfcb");
+    V0_15_0("0.15.0", "af9cdfcb"),
+    V0_16_0("0.16.0", "b363a87d");
 
     private final String version;
     private final String commit;
