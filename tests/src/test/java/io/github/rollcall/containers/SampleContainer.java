@@ -46,6 +46,11 @@ final class SampleContainer {
         return this;
     }
 
+    SampleContainer name(String name) {
+        listed.putArray("Names").add("/" + name);
+        return this;
+    }
+
     SampleContainer state(String state) {
         listed.put("State", state);
         return this;

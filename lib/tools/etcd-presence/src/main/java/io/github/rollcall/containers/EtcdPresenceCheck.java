@@ -141,9 +141,7 @@ public final class EtcdPresenceCheck {
                 .and(host, (inputs, known) -> {
                     PublicationRules rules =
                             new PublicationRules(discovery, known, options.ignoreHealth, options.labels);
-                    return inputs.containers().stream()
-                            .map(container -> rules.of(container, inputs.networks()))
-                            .toList();
+                    return rules.ofAll(inputs.containers(), inputs.networks());
                 });
         ContainerChecks.add(list, publications, options.names);
         if (discovery.announcePath().isPresent()) {

@@ -285,9 +285,7 @@ public final class EtcdPresenceService implements Monitored {
     private Consumer<Collection<RunningContainer>> listener(
             PublicationRules rules, Optional<AnnouncementJournal> journal) {
         return containers -> {
-            List<Publication> publications = containers.stream()
-                    .map(container -> rules.of(container, networks.networks()))
-                    .toList();
+            List<Publication> publications = rules.ofAll(containers, networks.networks());
             boolean isFirst = !hasListed();
             if (isFirst) {
                 takeOver(publications, journal);

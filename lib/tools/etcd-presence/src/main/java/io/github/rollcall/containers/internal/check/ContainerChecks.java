@@ -67,7 +67,10 @@ public final class ContainerChecks {
                     ? Finding.ok("has no published port, so it is not published")
                     : Finding.warning(
                             "is not published now: " + obstacle,
-                            "see docker inspect " + publication.container().name());
+                            obstacle.equals(Obstacles.DRAINING)
+                                    ? "if the deployment was interrupted, run etcd-presence deploy again"
+                                    : "see docker inspect "
+                                            + publication.container().name());
         }
         List<String> parts = new ArrayList<>();
         publication.ports().forEach((port, address) -> parts.add(port + "=" + address));

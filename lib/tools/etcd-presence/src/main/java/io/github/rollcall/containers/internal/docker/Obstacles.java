@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Obstacles {
     public static final String NO_PORT = "without a published port";
     public static final String ONE_OFF = "a one-off container without a published port";
+    public static final String DRAINING = "draining for a deployment";
 
     private Obstacles() {}
 

@@ -2,6 +2,7 @@ package io.github.rollcall.containers.internal.rules;
 
 import io.github.rollcall.containers.PublishedPorts;
 import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
 import java.time.Instant;
 import java.util.List;
@@ -58,6 +59,20 @@ public record Publication(
     /** Returns the keys for load balancers and DNS. */
     public Stream<String> trafficKeys() {
         return Stream.concat(announcements.stream().map(Announcement::key), dns.keys().keySet().stream());
+    }
+
+    /** Returns the same publication under another container name. */
+    Publication named(String name) {
+        ListedContainer listed = container.listed();
+        PublishedPorts published = new PublishedPorts(
+                id(),
+                name,
+                container.state(),
+                container.health(),
+                listed.published().ports());
+        RunningContainer renamed =
+                new RunningContainer(listed.with(published), container.wildcardAddress(), container.details());
+        return new Publication(renamed, obstacle, ports, dns, announcements, problems, warnings, notes);
     }
 
     /** Returns the same publication, withheld for this reason. */

@@ -5,6 +5,7 @@ import io.github.rollcall.containers.internal.docker.DockerNetwork;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.Obstacles;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +31,12 @@ public final class PublicationRules {
         this.host = host;
         this.ignoreHealth = ignoreHealth;
         this.selectors = selectors.stream().map(label -> label.split("=", 2)[0]).collect(Collectors.toSet());
+    }
+
+    /** Returns the publications of all selected containers of a host, with the withdrawals of a deployment. */
+    public List<Publication> ofAll(Collection<RunningContainer> containers, List<DockerNetwork> networks) {
+        return DrainingName.apply(
+                containers.stream().map(container -> of(container, networks)).toList());
     }
 
     /** Returns the publication of a container. The list of Docker's networks is empty if it is unknown. */
