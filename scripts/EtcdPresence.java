@@ -6,10 +6,12 @@
 
 import io.github.rollcall.aws.AwsOptions;
 import io.github.rollcall.check.CheckOptions;
+import io.github.rollcall.containers.DeployOptions;
 import io.github.rollcall.containers.DiscoveryOptions;
 import io.github.rollcall.containers.DockerContainers;
 import io.github.rollcall.containers.DrainOptions;
 import io.github.rollcall.containers.EtcdPresenceCheck;
+import io.github.rollcall.containers.EtcdPresenceDeploy;
 import io.github.rollcall.containers.EtcdPresenceService;
 import io.github.rollcall.containers.EtcdPresenceStatus;
 import io.github.rollcall.containers.PresenceOptions;
@@ -18,6 +20,7 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.process.MonitoringOptions;
+import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Tool;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +34,8 @@ import picocli.CommandLine.Option;
         description = {
             "",
             "For each published port of a running container, this tool writes ROOT/NAME/PORT/host and ROOT/NAME/PORT/port"
-                    + " under a lease. The keys are deleted when the container stops, and they expire if this tool or its host dies."
+                    + " under a lease. The keys are deleted when the container stops, and they expire if this tool or its host dies.",
+            "To replace the replicas of a Compose service, see 'etcd-presence deploy --help'."
         },
         exitCodeList = {
             "0:stopped by a signal, and all keys were deleted; --check found no failure; or --status read every target",
@@ -104,6 +108,11 @@ class EtcdPresence extends Tool {
     }
 
     @Override
+    public Tool commandFor(String... args) {
+        return args.length > 0 && args[0].equals("deploy") ? new Commands() : this;
+    }
+
+    @Override
     public Integer call() {
         check(!json || status || check.isRequested(), "--json requires --check or --status");
         check(oldIds.isEmpty() || (status && !json), "--replaces requires --status without --json");
@@ -130,6 +139,50 @@ class EtcdPresence extends Tool {
 
     private DockerContainers docker() {
         return new DockerContainers(dockerHost, environment(), Duration.ofSeconds(10));
+    }
+
+    /** The subcommand has its own root, so that "deploy" stays an ordinary word in the daemon's options. */
+    @Command(name = "etcd-presence", subcommands = Deploy.class)
+    static class Commands extends Tool {
+        @Override
+        public Integer call() {
+            throw usage("expected a command");
+        }
+    }
+
+    @Command(
+            name = "deploy",
+            header = "Replaces the replicas of a Compose service without a gap.",
+            description = {
+                "%nRun it in the folder of compose.yaml. The old replicas are withdrawn only after AWS shows the new replicas in service,"
+                        + " and they stop only after AWS shows them deregistered. After an interruption, run it again.",
+                "Warning: the running daemon must be 0.17.0 or later. An older daemon is detected only if an old replica is in a verified"
+                        + " target group. Otherwise, as with --no-target or --unverified, the old replicas can stop while they get requests.%n"
+            },
+            exitCodeList = {
+                "0:the new replicas have replaced the old replicas",
+                "64:unknown option or malformed value",
+                "69, 77:Docker or the metadata service is unreachable or denied access, and no replica was started",
+                "70:internal error",
+                "75:the deployment failed, timed out or was interrupted",
+                "78:the release was refused or Compose failed, and no replica was started"
+            },
+            footer = {"  etcd-presence deploy api", "  etcd-presence deploy api --leave alb/us-east-1/old"})
+    static class Deploy extends Tool {
+        @Mixin
+        private DeployOptions options;
+
+        @Mixin
+        private AwsOptions.WithProfile aws;
+
+        @Mixin
+        private IdentityOptions identity;
+
+        @Override
+        public Integer call() {
+            EtcdPresenceDeploy.run(options, identity, aws, stopOnSignals());
+            return ExitCode.OK;
+        }
     }
 }
 

@@ -43,6 +43,9 @@ class InterfacesTest {
         SCRIPTS.keySet().forEach(tool -> now.addCommand(tool, new CommandLine(InProcess.tool(tool)).getCommandSpec()));
         now.addCommand(
                 "clustercron", new CommandLine(InProcess.tool("clustercron").commandFor("jobs")).getCommandSpec());
+        now.addCommand(
+                "etcd-presence",
+                new CommandLine(InProcess.tool("etcd-presence").commandFor("deploy")).getCommandSpec());
         SortedSet<String> missing = released();
         missing.removeIf(line -> !line.matches(COMMAND_LINE));
         assertThat(missing).isNotEmpty();

@@ -245,11 +245,13 @@ class ReleaseRecorder {
             Constructor<?> constructor = loader.loadClass(main).getDeclaredConstructor();
             constructor.setAccessible(true);
             interfaces.addCommand(tool, new CommandLine(constructor.newInstance()).getCommandSpec());
-            if (release.hasOptionalFeatures() && tool.equals("clustercron")) {
-                // clustercron has its subcommands only if the command line names one.
+            String subcommand =
+                    Map.of("clustercron", "jobs", "etcd-presence", "deploy").get(tool);
+            if (release.hasOptionalFeatures() && subcommand != null) {
+                // These tools have their subcommands only if the command line names one.
                 Object control = loader.loadClass("io.github.rollcall.tool.Tool")
                         .getMethod("commandFor", String[].class)
-                        .invoke(constructor.newInstance(), (Object) new String[] {"jobs"});
+                        .invoke(constructor.newInstance(), (Object) new String[] {subcommand});
                 interfaces.addCommand(tool, new CommandLine(control).getCommandSpec());
             }
         }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,6 +24,8 @@ final class ComposeProject {
     private final DockerServer docker;
     private final String name;
     private final Path folder;
+    private String baseFiles = EXAMPLE.resolve("compose.yaml") + ":"
+            + ToolRunner.root().resolve("tests/src/test/resources/compose/marker.yaml");
 
     ComposeProject(DockerServer docker, String name, Path parent) throws IOException {
         this.docker = docker;
@@ -109,12 +112,34 @@ final class ComposeProject {
     }
 
     private ToolRunner inProject(ToolRunner command) {
-        return command.env("PATH", folder.resolve("bin") + ":" + DockerServer.path())
-                .env("DOCKER_HOST", docker.host())
-                .env("DOCKER_CONFIG", folder.resolve("config").toString())
-                .env("COMPOSE_FILE", EXAMPLE.resolve("compose.yaml") + ":" + folder.resolve("override.yaml"))
-                .env("TMPDIR", folder.toString())
-                .env("COMPOSE_PROJECT_NAME", name);
+        ToolRunner result = command;
+        for (var variable : variables().entrySet()) {
+            result = result.env(variable.getKey(), variable.getValue());
+        }
+        return result;
+    }
+
+    /** Returns the variables that select Docker, Compose and this project. */
+    Map<String, String> variables() {
+        return Map.of(
+                "PATH",
+                folder.resolve("bin") + ":" + DockerServer.path(),
+                "DOCKER_HOST",
+                docker.host(),
+                "DOCKER_CONFIG",
+                folder.resolve("config").toString(),
+                "COMPOSE_FILE",
+                baseFiles + ":" + folder.resolve("override.yaml"),
+                "TMPDIR",
+                folder.toString(),
+                "COMPOSE_PROJECT_NAME",
+                name);
+    }
+
+    /** Leaves out the health check that only deploy.sh needs. */
+    ComposeProject withoutMarker() {
+        baseFiles = EXAMPLE.resolve("compose.yaml").toString();
+        return this;
     }
 
     void down() {

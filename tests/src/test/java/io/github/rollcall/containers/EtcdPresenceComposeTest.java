@@ -70,7 +70,7 @@ class EtcdPresenceComposeTest extends EtcdPresenceScene {
                                 "' '", ToolRunner.withoutJbang("EtcdPresence").words())));
         shop.compose("up", "-d", "--scale", "api=2");
         await().until(() -> group.targets().size() == 2);
-        Traffic traffic = closed(new Traffic(daemon, group));
+        Traffic traffic = closed(new Traffic(daemon, group::targets));
         await().until(() -> traffic.responses().contains("first"));
         return traffic;
     }

@@ -3,7 +3,6 @@ package io.github.rollcall.containers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.harness.ContainerTargetGroup;
 import io.github.rollcall.harness.DockerServer;
 import io.github.rollcall.tool.DaemonThreads;
 import java.io.BufferedReader;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * Sends requests to the targets of a target group, as a load balancer does. It follows a change of the targets with a delay. The
@@ -33,7 +33,7 @@ final class Traffic implements AutoCloseable {
     private final List<String> responses = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
-    Traffic(DockerServer docker, ContainerTargetGroup group) throws IOException {
+    Traffic(DockerServer docker, Supplier<List<String>> group) throws IOException {
         String script =
                 "while read port; do /bin/busybox wget -q -O - http://127.0.0.1:$port/ || echo " + FAILED + "; done";
         ProcessBuilder builder = new ProcessBuilder(
@@ -50,12 +50,12 @@ final class Traffic implements AutoCloseable {
         thread.start();
     }
 
-    private void send(ContainerTargetGroup group) {
+    private void send(Supplier<List<String>> group) {
         Deque<List<String>> views = new ArrayDeque<>();
         try (PrintStream requests = new PrintStream(client.getOutputStream(), true, UTF_8)) {
             BufferedReader replies = client.inputReader(UTF_8);
             while (!isClosed) {
-                views.add(group.targets());
+                views.add(group.get());
                 List<String> targets = views.size() > DELAY_IN_REQUESTS ? views.remove() : views.element();
                 if (targets.isEmpty()) {
                     responses.add(FAILED);

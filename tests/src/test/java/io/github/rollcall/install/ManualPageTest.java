@@ -53,6 +53,16 @@ class ManualPageTest {
     }
 
     @Test
+    void deployHasASectionAndCompletion() throws Exception {
+        assertThat(describe("etcd-presence", "EtcdPresence").replace("\\-", "-"))
+                .containsSubsequence(".SH ETCD-PRESENCE DEPLOY", "--leave");
+
+        assertThat(complete("etcd-presence dep")).containsExactly("deploy");
+        assertThat(complete("etcd-presence deploy api --unv")).containsExactly("--unverified");
+        assertThat(complete("etcd-presence --ann")).containsExactly("--announce");
+    }
+
+    @Test
     void theManualPageHasTheOptionsOfEachSubcommand() throws Exception {
         assertThat(describe("lbmanager", "LbManager").replace("\\-", "-"))
                 .containsSubsequence(".SH LBMANAGER RUN", "--accept-reset", ".SH LBMANAGER ANNOUNCE", "--ttl");

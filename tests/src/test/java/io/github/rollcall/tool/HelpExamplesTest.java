@@ -87,8 +87,8 @@ class HelpExamplesTest {
 
     private static Set<String> subcommands(String tool) {
         Set<String> names = new TreeSet<>();
-        // clustercron loads its subcommands only when the command line names one.
-        for (String word : List.of("--help", "jobs")) {
+        // Two tools load their subcommands only when the command line names one.
+        for (String word : List.of("--help", "jobs", "deploy")) {
             names.addAll(new CommandLine(InProcess.tool(tool).commandFor(word))
                     .getSubcommands()
                     .keySet());

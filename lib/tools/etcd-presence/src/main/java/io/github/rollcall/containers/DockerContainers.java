@@ -22,6 +22,7 @@ import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Diagnosis;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -99,13 +101,24 @@ public final class DockerContainers {
 
     /** Lists the same containers as {@link #list}, with their labels and networks. */
     List<ListedContainer> containers(List<String> labels, List<String> names) {
+        return containers(labels, names, "");
+    }
+
+    /** Returns the IDs of the containers with these labels, including stopped containers. At least one label is required. */
+    List<String> allIds(List<String> labels) {
+        return containers(labels, List.of(), "&all=1").stream()
+                .map(container -> container.published().id())
+                .toList();
+    }
+
+    private List<ListedContainer> containers(List<String> labels, List<String> names, String parameters) {
         ObjectNode filters = JSON.createObjectNode();
         // Podman matches nothing with an empty filter, so a filter is added only with its first value.
         labels.forEach(label -> filters.withArrayProperty("label").add(label));
         // Both take patterns. Docker's names begin with a slash, which Podman leaves out of a pattern.
         names.forEach(name -> filters.withArrayProperty("name").add("^\\W?" + name.replace(".", "\\.") + "$"));
         String query = filters.isEmpty() ? "" : "?filters=" + URLEncoder.encode(filters.toString(), UTF_8);
-        return get("its containers", "/containers/json" + query, timeout, json -> {
+        return get("its containers", "/containers/json" + query + parameters, timeout, json -> {
             if (json.nextToken() != JsonToken.START_ARRAY) {
                 throw new IllegalStateException("not a list");
             }
@@ -152,6 +165,16 @@ public final class DockerContainers {
         });
     }
 
+    /** Returns no networks if the request fails. The daemon also works without this list, which a proxy may deny. */
+    List<DockerNetwork> networksIfAllowed() {
+        try {
+            return networks();
+        } catch (RollcallException e) {
+            Log.of("etcd-presence").debug("cannot list Docker's networks: " + e.getMessage());
+            return List.of();
+        }
+    }
+
     /** Inspects a container. Returns nothing if the container no longer exists. */
     Optional<ContainerDetails> inspect(String id) {
         return inspect(id, ContainerDetails::of);
@@ -159,9 +182,13 @@ public final class DockerContainers {
 
     /** Like {@link #inspect(String)}, for other parts of the response. */
     <T> Optional<T> inspect(String id, Function<JsonNode, T> reader) {
+        return inspect(id, Collections.min(List.of(timeout, INSPECT_TIMEOUT)), reader);
+    }
+
+    /** Like {@link #inspect(String, Function)}, with another timeout. */
+    <T> Optional<T> inspect(String id, Duration limit, Function<JsonNode, T> reader) {
         try {
             String path = "/containers/" + URLEncoder.encode(id, UTF_8) + "/json";
-            Duration limit = Collections.min(List.of(timeout, INSPECT_TIMEOUT));
             return Optional.of(
                     get("the container's details", path, limit, json -> reader.apply(json.readValueAsTree())));
         } catch (RollcallException e) {
@@ -169,6 +196,20 @@ public final class DockerContainers {
                 return Optional.empty();
             }
             throw e;
+        }
+    }
+
+    /** Runs a command for one container. It also succeeds if the container is gone, or already has the wanted state. */
+    void command(String what, Duration limit, Consumer<DockerClient> command) {
+        try (DockerClient client = client(limit)) {
+            await(what, CompletableFuture.runAsync(() -> command.accept(client), threads), limit);
+        } catch (IOException e) {
+            throw failure(what, e, limit);
+        } catch (RollcallException e) {
+            if (!(e.getCause() instanceof DockerException response
+                    && List.of(304, 404).contains(response.getHttpStatus()))) {
+                throw e;
+            }
         }
     }
 

@@ -89,7 +89,7 @@ public final class EtcdPresenceStatus {
 
     private List<ContainerTargets> containers() {
         List<ListedContainer> listed = docker.containers(options.labels, options.names);
-        List<DockerNetwork> networks = networks();
+        List<DockerNetwork> networks = docker.networksIfAllowed();
         Set<String> localAddresses = options.hostIp() == null ? localAddresses() : Set.of();
         return listed.stream()
                 .filter(container -> options.includes(container.published()))
@@ -115,16 +115,6 @@ public final class EtcdPresenceStatus {
         }
         PublicationRules rules = new PublicationRules(discovery, host, options.ignoreHealth, options.labels);
         return new ContainerTargets(rules.of(container, networks), addresses);
-    }
-
-    /** The daemon also works without this list, which a proxy in front of Docker may deny. */
-    private List<DockerNetwork> networks() {
-        try {
-            return docker.networks();
-        } catch (RollcallException e) {
-            LOG.debug("cannot list Docker's networks: " + e.getMessage());
-            return List.of();
-        }
     }
 
     private static Set<String> localAddresses() {

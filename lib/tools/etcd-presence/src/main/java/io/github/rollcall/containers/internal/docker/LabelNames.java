@@ -10,7 +10,7 @@ public final class LabelNames {
     public static final String REGISTRATOR_PREFIX = "SERVICE_";
     public static final String COMPOSE_SERVICE = "com.docker.compose.service";
     public static final String COMPOSE_PROJECT = "com.docker.compose.project";
-    static final String COMPOSE_ONE_OFF = "com.docker.compose.oneoff";
+    public static final String COMPOSE_ONE_OFF = "com.docker.compose.oneoff";
 
     /** Matches our prefix in any case, with a common typing error, or behind a quote or another prefix. */
     private static final Pattern SIMILAR = Pattern.compile(

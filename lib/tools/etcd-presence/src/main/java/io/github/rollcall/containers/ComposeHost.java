@@ -1,0 +1,159 @@
+package io.github.rollcall.containers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.model.Frame;
+import io.github.rollcall.containers.internal.deploy.ComposeCommand;
+import io.github.rollcall.containers.internal.deploy.Replica;
+import io.github.rollcall.containers.internal.deploy.ReplicaReader;
+import io.github.rollcall.containers.internal.deploy.ServiceHost;
+import io.github.rollcall.containers.internal.docker.LabelNames;
+import io.github.rollcall.containers.internal.rules.AnnounceLabels;
+import io.github.rollcall.tool.RollcallException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Changes the containers of one service through Docker's API, and creates them through Compose. It decides nothing.
+ *
+ * @param logFolder the folder for the logs of failed replicas
+ */
+@NullMarked
+record ComposeHost(
+        DockerContainers docker, ComposeCommand compose, String project, ReplicaReader reader, Path logFolder)
+        implements ServiceHost {
+    /** Docker delays the requests for a container while it starts or stops that container. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final int DEFAULT_GRACE_SECONDS = 10;
+    private static final int LOG_LINES = 10_000;
+
+    @Override
+    public List<Replica> replicas() {
+        return docker.allIds(labels(compose.service())).stream()
+                .flatMap(id -> inspect(id).stream())
+                .map(reader::read)
+                .sorted(Comparator.comparing(Replica::name))
+                .toList();
+    }
+
+    @Override
+    public List<String> announcedClients() {
+        return compose.clients().stream()
+                .filter(client ->
+                        docker.containers(labels(client), List.of()).stream().anyMatch(AnnounceLabels::asksForTarget))
+                .toList();
+    }
+
+    @Override
+    public List<String> wouldStop(int total) {
+        return compose.wouldStop(total);
+    }
+
+    @Override
+    public void create(int total) {
+        compose.create(total);
+    }
+
+    @Override
+    public void start(int total) {
+        compose.start(total);
+    }
+
+    @Override
+    public void rename(Replica replica, String name) {
+        docker.command(
+                "a new name for " + replica.name(),
+                REQUEST_TIMEOUT,
+                client -> client.renameContainerCmd(replica.id()).withName(name).exec());
+    }
+
+    @Override
+    public void remove(Replica replica) {
+        inspect(replica.id()).ifPresent(details -> {
+            // docker-java would replace the container's grace period with 10 seconds.
+            int grace = details.at("/Config/StopTimeout").asInt(DEFAULT_GRACE_SECONDS);
+            Duration limit = REQUEST_TIMEOUT.plus(compose.waiting().timeout());
+            docker.command("the stop of " + replica.name(), limit.plusSeconds(grace), client -> client.stopContainerCmd(
+                            replica.id())
+                    .withTimeout(grace)
+                    .exec());
+            docker.command("the removal of " + replica.name(), limit, client -> client.removeContainerCmd(replica.id())
+                    .exec());
+        });
+    }
+
+    @Override
+    public List<String> saveEvidence(Replica replica) {
+        List<String> sentences = new ArrayList<>();
+        inspect(replica.id())
+                .map(details -> details.at("/State/Health/Log"))
+                .map(checks -> checks.path(checks.size() - 1))
+                .filter(check -> check.path("ExitCode").asInt() != 0)
+                .ifPresent(check -> sentences.add("the last health check of %s exited with %s: %.500s"
+                        .formatted(
+                                replica.name(),
+                                check.path("ExitCode"),
+                                check.path("Output").asText().strip())));
+        try {
+            byte[] log = log(replica);
+            // A log can contain secrets. Only its owner can read a temporary file.
+            Path file = Files.write(Files.createTempFile(logFolder, replica.name() + ".", ".log"), log);
+            sentences.add("the log of " + replica.name() + " is in " + file);
+        } catch (IOException | RollcallException e) {
+            sentences.add("cannot save the log of " + replica.name() + ": " + e.getMessage());
+        }
+        return sentences;
+    }
+
+    private byte[] log(Replica replica) {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        ResultCallback.Adapter<Frame> collector = new ResultCallback.Adapter<>() {
+            @Override
+            public void onNext(Frame frame) {
+                log.writeBytes(frame.getPayload());
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                end.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onComplete() {
+                end.complete(true);
+            }
+        };
+        docker.command("the log", REQUEST_TIMEOUT, client -> {
+            client.logContainerCmd(replica.id())
+                    .withStdOut(true)
+                    .withStdErr(true)
+                    .withTail(LOG_LINES)
+                    .exec(collector);
+            end.join();
+        });
+        return log.toByteArray();
+    }
+
+    private Optional<JsonNode> inspect(String id) {
+        return docker.inspect(id, REQUEST_TIMEOUT, Function.identity());
+    }
+
+    private List<String> labels(String service) {
+        return List.of(
+                LabelNames.COMPOSE_PROJECT + "=" + project,
+                LabelNames.COMPOSE_SERVICE + "=" + service,
+                LabelNames.COMPOSE_ONE_OFF + "=False");
+    }
+}

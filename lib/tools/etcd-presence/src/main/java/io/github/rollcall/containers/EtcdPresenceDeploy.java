@@ -1,0 +1,75 @@
+package io.github.rollcall.containers;
+
+import io.github.rollcall.aws.AwsOptions;
+import io.github.rollcall.containers.internal.deploy.ComposeCommand;
+import io.github.rollcall.containers.internal.deploy.DeployRequest;
+import io.github.rollcall.containers.internal.deploy.Deployment;
+import io.github.rollcall.containers.internal.deploy.DeploymentLock;
+import io.github.rollcall.containers.internal.deploy.ReplicaReader;
+import io.github.rollcall.containers.internal.deploy.ServiceHost;
+import io.github.rollcall.containers.internal.deploy.StepWait;
+import io.github.rollcall.containers.internal.docker.DockerNetwork;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
+import io.github.rollcall.containers.internal.rules.AnnounceLabels;
+import io.github.rollcall.containers.internal.rules.Discovery;
+import io.github.rollcall.containers.internal.rules.Host;
+import io.github.rollcall.containers.internal.rules.HostLookup;
+import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.containers.internal.rules.PublicationRules;
+import io.github.rollcall.ec2.IdentityOptions;
+import io.github.rollcall.membership.internal.AwsMemberSource;
+import io.github.rollcall.membership.internal.MemberSource;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs {@code etcd-presence deploy}. It changes Docker's containers, reads AWS, and does not use etcd. */
+@NullMarked
+public final class EtcdPresenceDeploy {
+    private EtcdPresenceDeploy() {}
+
+    /**
+     * Replaces the replicas of a Compose service.
+     *
+     * @throws RollcallException unless the new replicas have replaced the old replicas
+     */
+    public static void run(DeployOptions options, IdentityOptions identity, AwsOptions aws, Shutdown shutdown) {
+        DeployRequest request = options.request();
+        Discovery discovery = options.discovery();
+        Map<String, String> environment = options.variables();
+        Path temporary = Path.of(Optional.ofNullable(environment.get("TMPDIR"))
+                .filter(path -> !path.isEmpty())
+                .orElse("/tmp"));
+        StepWait wait = new StepWait(request.timeout(), shutdown, Timeline.system()::random, Log.of(request.service()));
+        DockerContainers docker = new DockerContainers(null, environment, ComposeHost.REQUEST_TIMEOUT);
+        MemberSource members = new AwsMemberSource(aws.clients(identity.metadata()));
+        ComposeCommand compose = new ComposeCommand(request.service(), options.composeOptions(), environment, wait);
+        String project = compose.definition(wait.log()::debug).project();
+
+        Supplier<Host> instance = () -> HostLookup.find(discovery, options.hostIp(), identity::instance);
+        // A service without a target can be deployed without the metadata service.
+        Optional<Host> known = request.noTarget() ? Optional.empty() : Optional.of(instance.get());
+        List<DockerNetwork> networks = docker.networksIfAllowed();
+        Function<RunningContainer, Publication> rules = container -> {
+            Host host = AnnounceLabels.asksForTarget(container.listed())
+                    ? known.orElseGet(instance)
+                    : new Host(Optional.empty(), Optional.empty(), Set.of());
+            return new PublicationRules(discovery, host, false, options.selectors()).of(container, networks);
+        };
+        ServiceHost host =
+                new ComposeHost(docker, compose, project, new ReplicaReader(rules, PublishedPorts::of), temporary);
+        try (DeploymentLock lock = new DeploymentLock(temporary, project, request.service())) {
+            lock.acquire(wait);
+            // The files can have changed during the wait for the lock.
+            new Deployment(host, members, request, wait).run(compose.definition(wait.log()::warn));
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.github.rollcall.containers.internal.deploy;
+
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Tells whether a deployment may take its next step, and gives the reason if it may not. */
+@NullMarked
+record Clearance(Kind kind, String reason) {
+    static final Clearance CLEAR = new Clearance(Kind.CLEAR, "");
+
+    /** The constants are in the order of their severity. */
+    enum Kind {
+        CLEAR,
+        /** The reading neither confirms nor contradicts the earlier readings. */
+        UNKNOWN,
+        /** The condition does not hold yet. */
+        PENDING,
+        /** A longer wait is useless or harmful. */
+        FAILED
+    }
+
+    /** Returns the first of the most severe results. */
+    static Clearance ofAll(Stream<Clearance> results) {
+        return results.reduce(CLEAR, Clearance::and);
+    }
+
+    Clearance and(Clearance other) {
+        return other.kind.compareTo(kind) > 0 ? other : this;
+    }
+
+    /** Returns the result for a condition that must already hold. */
+    Clearance required() {
+        return kind == Kind.PENDING ? new Clearance(Kind.FAILED, reason) : this;
+    }
+
+    boolean isClear() {
+        return kind == Kind.CLEAR;
+    }
+}

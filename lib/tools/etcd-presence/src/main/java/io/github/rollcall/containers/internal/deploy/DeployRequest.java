@@ -1,0 +1,24 @@
+package io.github.rollcall.containers.internal.deploy;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The validated options of a deployment. Each component is the option of the same name.
+ *
+ * @param chosenFiles contains {@code --file} or {@code --env-file} if the user has named the files of that kind
+ */
+@NullMarked
+public record DeployRequest(
+        String service,
+        Set<String> leave,
+        Set<String> unverified,
+        boolean noTarget,
+        boolean adopt,
+        Optional<Integer> replicas,
+        Set<String> chosenFiles,
+        Duration overlap,
+        Duration linger,
+        Duration timeout) {}

@@ -1,0 +1,112 @@
+package io.github.rollcall.containers.internal.deploy;
+
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.DrainingName;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.MemberKey;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One container of the service.
+ *
+ * @param hasRestarted whether Docker has restarted the container after it exited
+ * @param members the members that its labels ask for. Their ports and addresses are placeholders unless the container is up.
+ * @param problems one sentence for each label that the daemon ignores
+ * @param hostPorts the host ports on which the container can be reached now
+ * @param fixedPorts the host ports that its configuration names without a range
+ * @param files the files from which Compose configured it
+ */
+@NullMarked
+public record Replica(
+        String id,
+        String name,
+        State state,
+        boolean hasRestarted,
+        boolean hasHealthCheck,
+        List<Announcement> members,
+        List<String> problems,
+        Set<Integer> hostPorts,
+        Set<Integer> fixedPorts,
+        List<Source> files) {
+    enum State {
+        /** The container has never started. */
+        CREATED,
+        STOPPED,
+        RESTARTING,
+        /** No health check has passed yet. */
+        STARTING,
+        /** The container is healthy, or runs without a health check. */
+        READY,
+        /** The container is still healthy, but its last health check failed. */
+        FAILING,
+        /** The container is unhealthy or paused. */
+        UNHEALTHY;
+
+        /** Returns true if the container has its ports and addresses. */
+        boolean isUp() {
+            return !isStopped() && this != RESTARTING;
+        }
+
+        boolean isStopped() {
+            return this == CREATED || this == STOPPED;
+        }
+    }
+
+    /**
+     * A Compose file or an environment file.
+     *
+     * @param option the option of Compose that names this kind of file
+     * @param relative the path from the project's folder, which can be a different folder for each release
+     */
+    record Source(String option, String absolute, String relative) {
+        boolean isIn(List<Source> others) {
+            return others.stream()
+                    .anyMatch(other -> absolute.equals(other.absolute) || relative.equals(other.relative));
+        }
+    }
+
+    boolean isHealthy() {
+        return state == State.READY || state == State.FAILING;
+    }
+
+    boolean hasFailed() {
+        return hasRestarted || !state.isUp() || state == State.UNHEALTHY;
+    }
+
+    boolean isWithdrawn() {
+        return name.endsWith(DrainingName.SUFFIX);
+    }
+
+    /** Returns the names of its targets, such as {@code alb/us-east-1/api}. */
+    Set<String> targets() {
+        return targets(List.of(this));
+    }
+
+    static Set<String> targets(List<Replica> replicas) {
+        return new TreeSet<>(
+                members(replicas).stream().map(Announcement::balancerName).toList());
+    }
+
+    static List<Announcement> members(List<Replica> replicas) {
+        return replicas.stream().flatMap(one -> one.members.stream()).distinct().toList();
+    }
+
+    /** Returns the members that this replica has if it was registered by hand in a target group that only the others name. */
+    Stream<Announcement> manualMembers(List<Replica> others) {
+        return members(others).stream()
+                .filter(other -> !other.isShared() && !targets().contains(other.balancerName()))
+                .flatMap(other -> hostPorts.stream().sorted().map(port -> onPort(other, port)))
+                .distinct();
+    }
+
+    private static Announcement onPort(Announcement other, int port) {
+        MemberKey key = other.member();
+        return new Announcement(
+                other.path(),
+                new MemberKey(key.balancer(), new Member(key.member().id(), port)));
+    }
+}

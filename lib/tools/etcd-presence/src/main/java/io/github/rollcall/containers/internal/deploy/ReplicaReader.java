@@ -1,0 +1,117 @@
+package io.github.rollcall.containers.internal.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.rollcall.containers.PublishedPorts;
+import io.github.rollcall.containers.internal.docker.ContainerDetails;
+import io.github.rollcall.containers.internal.docker.ContainerPort;
+import io.github.rollcall.containers.internal.docker.HostPortRange;
+import io.github.rollcall.containers.internal.docker.ListedContainer;
+import io.github.rollcall.containers.internal.docker.RunningContainer;
+import io.github.rollcall.containers.internal.rules.Publication;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Applies the daemon's rules to an inspected container, even if it has not started. The labels of its image therefore count too.
+ *
+ * @param ports reads an element of Docker's list of containers
+ */
+@NullMarked
+public record ReplicaReader(Function<RunningContainer, Publication> rules, Function<JsonNode, PublishedPorts> ports) {
+    private static final int PLACEHOLDER_PORT = 1;
+    private static final String PLACEHOLDER_ADDRESS = "192.0.2.1";
+    private static final String PROJECT_LABEL = "/Config/Labels/com.docker.compose.project.";
+
+    public Replica read(JsonNode inspected) {
+        Replica.State state = state(inspected.path("State"));
+        JsonNode element = asListed(inspected, state);
+        ListedContainer listed = ListedContainer.of(element, ports.apply(element));
+        Publication publication =
+                rules.apply(new RunningContainer(listed, "", Optional.of(ContainerDetails.of(inspected))));
+        Set<Integer> fixedPorts = listed.networkMode().equals(ListedContainer.HOST_NETWORK)
+                ? listed.exposed().stream().map(ContainerPort::number).collect(Collectors.toSet())
+                : HostPortRange.fixedPorts(inspected.at("/HostConfig/PortBindings"));
+        Set<Integer> hostPorts = new HashSet<>(fixedPorts);
+        listed.published().ports().values().forEach(address -> hostPorts.add(address.port()));
+        return new Replica(
+                publication.id(),
+                publication.container().name(),
+                state,
+                inspected.path("RestartCount").asInt() > 0,
+                inspected.at("/Config/Healthcheck/Test/0").asText().startsWith("CMD"),
+                publication.announcements(),
+                publication.problems(),
+                state.isUp() ? hostPorts : Set.of(),
+                fixedPorts,
+                Stream.concat(
+                                files(inspected, "config_files", "--file"),
+                                files(inspected, "environment_file", "--env-file"))
+                        .toList());
+    }
+
+    private static Replica.State state(JsonNode state) {
+        return switch (state.path("Status").asText()) {
+            case "created" -> Replica.State.CREATED;
+            case "exited", "dead", "removing" -> Replica.State.STOPPED;
+            case "restarting" -> Replica.State.RESTARTING;
+            case "running" ->
+                switch (state.at("/Health/Status").asText()) {
+                    case "", "healthy" ->
+                        state.at("/Health/FailingStreak").asInt() == 0 ? Replica.State.READY : Replica.State.FAILING;
+                    case "starting" -> Replica.State.STARTING;
+                    default -> Replica.State.UNHEALTHY;
+                };
+            default -> Replica.State.UNHEALTHY;
+        };
+    }
+
+    /** Compose joins absolute paths with commas. Compose 1 recorded relative paths. */
+    private static Stream<Replica.Source> files(JsonNode inspected, String label, String option) {
+        Path folder = Path.of("/", inspected.at(PROJECT_LABEL + "working_dir").asText());
+        String paths = inspected.at(PROJECT_LABEL + label).asText();
+        return Stream.of(paths.split(paths.startsWith("/") ? ",(?=/)" : ","))
+                .filter(path -> !path.isEmpty())
+                .map(path -> folder.resolve(path).normalize())
+                .map(path -> new Replica.Source(
+                        option, path.toString(), folder.relativize(path).toString()));
+    }
+
+    /** Returns the element that the container has in Docker's list while it runs. */
+    private static JsonNode asListed(JsonNode inspected, Replica.State state) {
+        ObjectNode listed = JsonNodeFactory.instance
+                .objectNode()
+                .put("Id", inspected.path("Id").asText())
+                .put("State", "running");
+        listed.putArray("Names").add(inspected.path("Name"));
+        listed.set("Labels", inspected.at("/Config/Labels"));
+        listed.set("HostConfig", inspected.path("HostConfig"));
+        listed.set("NetworkSettings", inspected.path("NetworkSettings").deepCopy());
+        if (!state.isUp()) {
+            listed.at("/NetworkSettings/Networks")
+                    .forEach(network -> ((ObjectNode) network).put("IPAddress", PLACEHOLDER_ADDRESS));
+        }
+        JsonNode bindings = inspected.at(state.isUp() ? "/NetworkSettings/Ports" : "/HostConfig/PortBindings");
+        ArrayNode all = listed.putArray("Ports");
+        for (ContainerPort port : ContainerDetails.of(inspected).exposed()) {
+            ObjectNode exposed =
+                    all.addObject().put("PrivatePort", port.number()).put("Type", port.protocol());
+            for (JsonNode binding : bindings.path(port.number() + "/" + port.protocol())) {
+                all.add(exposed.deepCopy()
+                        .put("IP", binding.path("HostIp").asText())
+                        .put(
+                                "PublicPort",
+                                state.isUp() ? binding.path("HostPort").asInt() : PLACEHOLDER_PORT));
+            }
+        }
+        return listed;
+    }
+}

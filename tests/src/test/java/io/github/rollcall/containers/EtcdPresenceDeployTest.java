@@ -1,0 +1,255 @@
+package io.github.rollcall.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.harness.DockerServer;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.Tier;
+import io.github.rollcall.harness.ToolCommand;
+import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@code etcd-presence deploy} with the real Compose, dockerd, etcd, daemon and lbmanager. The simulation covers the faults. */
+@Order(3)
+class EtcdPresenceDeployTest extends EtcdPresenceScene {
+    private static final String API = "alb/us-east-1/api";
+    private static final String FAST = "healthcheck: {interval: 1s, timeout: 20s}";
+
+    private final String path = "/lb-" + own;
+    private DockerServer daemon;
+    private ComposeProject shop;
+    private StrictAws aws;
+
+    @BeforeEach
+    void start() throws IOException {
+        ComposeProject.mustBeThere();
+        daemon = closed(DockerServer.start());
+        ComposeProject.buildImage(daemon, folder, "first");
+        shop = new ComposeProject(daemon, "shop", folder).withoutMarker();
+        aws = closed(StrictAws.inRealTime().withoutLimits());
+        aws.targetGroup("api").healthyAfter(Duration.ZERO);
+        closed(InProcess.script("LbManager")
+                        .env("ETCDCTL_ENDPOINTS", etcd().url().toString())
+                        .aws(aws.url())
+                        .args("--config-path", path)
+                        .start())
+                .says("lbmanager: ready");
+    }
+
+    @Override
+    protected DockerServer docker() {
+        return daemon;
+    }
+
+    private String[] daemonOptions() {
+        return new String[] {"--all", "--announce", "--config-path", path, "--instance-id", "i-1"};
+    }
+
+    private List<String> members() {
+        return aws.targetGroup("api").registered().stream()
+                .map(Member::toString)
+                .toList();
+    }
+
+    private List<String> containers() {
+        return daemon.docker("ps", "--all", "--filter", "name=shop-api", "--format", "{{.Names}}")
+                .lines()
+                .sorted()
+                .toList();
+    }
+
+    private void up(String settings) throws IOException {
+        shop.override(settings);
+        shop.compose("up", "--detach", "--wait");
+    }
+
+    private Traffic traffic() throws IOException {
+        await().until(() -> members().size() == 1);
+        Traffic traffic = closed(new Traffic(daemon, this::members));
+        await().until(() -> traffic.responses().contains("first"));
+        return traffic;
+    }
+
+    private ToolCommand deploy(ToolCommand tool, String... options) {
+        ToolCommand command = tool.aws(aws.url())
+                .args("deploy", "api", "--instance-id", "i-1", "--config-path", path, "--overlap", "1s")
+                .args(options);
+        for (var variable : shop.variables().entrySet()) {
+            command = command.env(variable.getKey(), variable.getValue());
+        }
+        return command;
+    }
+
+    private Run deploying(String... options) {
+        return closed((Run) deploy(InProcess.script("EtcdPresence"), "--linger", "8s")
+                .args(options)
+                .start());
+    }
+
+    private static String exits(int code, Run run) {
+        assertThat(run.exit(ToolRunner.LONG_PATIENCE)).as("%s", run).isEqualTo(code);
+        assertThat(run.out()).isEmpty();
+        return run.err();
+    }
+
+    private void assertRefused(String settings, String... parts) throws IOException {
+        shop.override(settings);
+        assertThat(exits(78, deploying("--host-ip", "10.0.1.7")))
+                .contains(parts)
+                .doesNotContain("starting");
+        assertThat(containers()).containsExactly("shop-api-1");
+    }
+
+    @Test
+    @Tag("servers")
+    void aLiveServiceIsAdoptedAndDeployedWithoutLosingARequest() throws IOException {
+        started(daemonOptions());
+        up("ports: !override ['3000:80'], labels: !reset {}, healthcheck: {disable: true}");
+        String key = path + "/" + API + "/multiple/i-1:3000";
+        etcd().put(key, "");
+        Traffic traffic = traffic();
+        ComposeProject.buildImage(daemon, folder, "second");
+        assertRefused(FAST + ", post_start: [{command: touch /hooked}]", "--adopt");
+
+        Run adoption = deploying("--adopt").says("etcdctl del " + key);
+        assertThat(ToolRunner.command(
+                                Servers.program("etcd-client", "etcdctl"),
+                                "--endpoints",
+                                etcd().url().toString(),
+                                "del",
+                                key)
+                        .run()
+                        .exit())
+                .isZero();
+        exits(0, adoption);
+        daemon.docker("exec", "shop-api-2", "rm", "/hooked");
+        ComposeProject.buildImage(daemon, folder, "third");
+        shop.compose("run", "--detach", "--name", "migration", "api");
+        exits(0, deploying("--replicas", "2"));
+
+        assertThat(containers()).containsExactly("shop-api-3", "shop-api-4");
+        assertThat(daemon.docker("ps")).contains("migration");
+        assertThat(traffic.responses()).containsOnly("first", "second", "third").endsWith("third");
+    }
+
+    @Test
+    void mistakesAreRefusedBeforeAContainerStarts() throws IOException {
+        up(FAST);
+        String label = "labels: {rollcall.80.announce: '%s'}";
+
+        assertRefused(label.formatted("alb/us-east-1/apj/multiple/ip"), "apj: the load balancer", "--leave " + API);
+        assertRefused(label.formatted("${UNSET}"), "variable is not set", "--no-target");
+        assertRefused("labels: {rollcall.81.announce: " + API + "/multiple}", "port 81 is not published");
+        assertRefused("ports: !override ['127.0.0.1::80']", "published only on 127.0.0.1");
+        assertRefused("container_name: api", "remove container_name");
+        assertRefused("imag: x", "imag");
+        aws.deny("DescribeTargetHealth");
+        assertRefused(FAST, "--unverified " + API);
+        aws.heal();
+        shop.overrideFile("networks: {default: {driver_opts: {com.docker.network.driver.mtu: '1400'}}}");
+        assertThat(exits(78, deploying())).contains("would stop shop-api-1");
+
+        ToolRunner.Run withoutOverride = shop.shell(ToolRunner.root().resolve("examples/compose"), "exec \"$@\"")
+                .args(ToolRunner.withoutJbang("EtcdPresence").words())
+                .aws(aws.url())
+                .args("deploy", "api", "-p", "shop", "--instance-id", "i-1")
+                .run();
+        assertThat(withoutOverride.exit()).as("%s", withoutOverride).isEqualTo(78);
+        assertThat(withoutOverride.err()).contains("override.yaml; name all files of this release with --file");
+    }
+
+    @Test
+    void aFailedReleaseLeavesItsHealthCheckAndAPrivateLog() throws IOException {
+        up(FAST);
+        shop.override(
+                FAST
+                        + ", stop_grace_period: 1s, labels: {rollcall.enable: 'true'}, command: 'sh -c \"echo secret >&2; sleep 600\"'");
+
+        String messages = exits(75, deploying("--label", "rollcall.enable=true"));
+
+        assertThat(messages).contains("Connection refused").doesNotContain("secret");
+        Path log = Path.of(messages.replaceFirst("(?s).*shop-api-2 is in (\\S+).*", "$1"));
+        assertThat(log).hasContent("secret");
+        assertThat(Files.getPosixFilePermissions(log)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(containers()).containsExactly("shop-api-1");
+    }
+
+    @Test
+    void afterAKillComposeLeavesAServingReplicaAndASecondRunCompletes() throws IOException {
+        started(daemonOptions());
+        up(FAST);
+        ToolRun first = closed(deploy(ToolRunner.withoutJbang("EtcdPresence"), "--linger", "10m")
+                .start());
+        await().until(() -> first.err().contains("are deregistered;"));
+        ToolRunner.Run script = closed(shop.deploy("api").start());
+        await().until(() -> script.err().contains("waiting for another deployment"));
+        script.close();
+        exits(75, deploying().says("another deployment holds the lock").signal("TERM"));
+        first.signal("KILL").exit();
+
+        shop.compose("up", "--detach");
+
+        assertThat(containers()).hasSize(1);
+        String member = "i-1:" + published(containers().get(0), "80");
+        await().until(() -> members().equals(List.of(member)));
+        Traffic traffic = traffic();
+        exits(0, deploying());
+        assertThat(containers()).singleElement().asString().matches("shop-api-\\d");
+        assertThat(traffic.responses()).containsOnly("first");
+    }
+
+    @Test
+    void aServiceBehindAProxyGetsAWarningAndItsWholeGracePeriod() throws IOException {
+        Path volume = Files.createDirectory(folder.resolve("volume"));
+        shop.overrideFile(
+                """
+                services:
+                  api:
+                    labels: !reset {}
+                    volumes: ['%s:/out']
+                    command: sh -c 'trap "sleep 12; touch /out/stopped; exit" TERM; httpd -f & wait'
+                    stop_grace_period: 2m
+                  proxy: {image: 'nginx:stable-alpine', depends_on: [api], labels: {rollcall.announce: alb/us-east-1/api/multiple}}
+                """
+                        .formatted(volume));
+        shop.compose("up", "--detach");
+
+        assertThat(exits(0, deploying("--no-target"))).contains("the announced service proxy depends on this service");
+        assertThat(volume.resolve("stopped")).exists();
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void anOldDaemonCostsNoTraffic() throws IOException {
+        closed(Release.V0_16_0
+                .tool("EtcdPresence")
+                .env("DOCKER_HOST", daemon.host())
+                .env("ETCDCTL_ENDPOINTS", etcd().url().toString())
+                .args("--root", root)
+                .args(daemonOptions())
+                .start());
+        up(FAST);
+        Traffic traffic = traffic();
+
+        assertThat(exits(75, deploying("--timeout", "1m"))).contains("0.17.0 or later", "again with --replicas 1");
+
+        assertThat(containers()).containsExactly("shop-api-1", "shop-api-2");
+        assertThat(traffic.responses()).containsOnly("first");
+    }
+}

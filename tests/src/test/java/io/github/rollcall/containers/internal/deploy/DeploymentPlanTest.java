@@ -1,0 +1,150 @@
+package io.github.rollcall.containers.internal.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@link SampleReplicas} explains the cells. The last cell has a part of each expected sentence. */
+class DeploymentPlanTest {
+    private static DeploymentPlan plan(String old, String release, String options) {
+        SampleReplicas sample = new SampleReplicas(old, release);
+        return new DeploymentPlan(sample.old, sample.release, sample.aws, SampleReplicas.request(options));
+    }
+
+    private static void assertSentences(List<String> actual, String expected) {
+        List<String> parts = expected == null ? List.of() : List.of(expected.split(" & ", -1));
+        assertThat(actual)
+                .zipSatisfy(parts, (sentence, part) -> assertThat(sentence).contains(part));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            api                           | api                          |                     |
+            api                           | api admin                    |                     |
+            api invalid                   | api                          |                     |
+            api                           | invalid                      |                     | a label is ignored; correct the label
+            api                           | api single                   |                     | use class multiple
+            single                        | single                       |                     | which causes a gap
+            single                        | api                          | leave=single        |
+            api                           | typo=missing                 |                     | typo: the load balancer & --leave alb/us-east-1/api
+            api                           | api admin typo=missing       |                     | --unverified alb/us-east-1/typo
+            READY                         | typo=missing                 |                     | does not exist
+            api                           | api typo=denied              |                     | denied; if this host can never read
+            api=down                      | api=down                     |                     | down; try again when AWS responds
+            api=down FAILING              | api=down                     |                     | try again
+            api=down UNHEALTHY            | api=down                     |                     |
+            api=down STOPPED              | api=down typo=missing        |                     | typo
+            api=down UNHEALTHY, api=down  | api=down                     |                     | try again
+            api=unverified                | api=unverified               | unverified=api      |
+            api                           | READY                        |                     | --leave & --no-target
+            api                           | READY                        | leave=api           | --no-target
+            api                           | READY                        | no-target           | --leave
+            api                           | READY                        | leave=api no-target |
+            api                           | admin                        | leave=api           |
+            api                           | api admin                    | leave=api           | still names alb/us-east-1/api
+            api gone=missing              | api                          |                     | --leave alb/us-east-1/gone
+            api gone=missing              | api                          | leave=gone          |
+            api gone=denied               | api                          | leave=gone          | --unverified alb/us-east-1/gone
+            api, admin                    | api                          |                     | --leave alb/us-east-1/admin
+            fixed                         | api                          |                     | --adopt
+            fixed                         | elb                          |                     | --adopt
+            fixed                         | api                          | adopt               |
+            fixed                         | READY                        | no-target           |
+            fixed api                     | api admin                    |                     |
+            fixed api hand=IN_SERVICE     | api admin                    |                     | --adopt
+            hand=OUT_OF_SERVICE           | api                          |                     | --adopt
+            hand=DRAINING                 | api                          |                     |
+            fixed api                     | fixed api                    |                     | host port 3000
+            fixed api STOPPED             | fixed api                    |                     |
+            api                           | fixed api, fixed api         |                     | host port 3000
+            api                           | fixed                        | leave=api no-target |
+            api                           | api unchecked                |                     |
+            elb                           | elb unchecked                |                     | add a health check
+            READY                         | unchecked                    | no-target           | add a health check
+            api=unverified                | api=unverified unchecked     | unverified=api      | add a health check
+            elb api=UNUSED                | elb api unchecked            |                     | add a health check
+            api a.yaml                    | api a.yaml                   |                     |
+            api a.yaml live/a.yaml        | api a.yaml                   |                     | live/a.yaml; name all files of this release with --file
+            api a.yaml live.env           | api a.yaml                   | --file              | with --env-file
+            api a.yaml live.env           | api a.yaml                   | --env-file          |
+            api a.yaml                    | api /old1/a.yaml             |                     |
+            """)
+    void refusals(String old, String release, String options, String expected) {
+        assertSentences(plan(old, release, options).refusals(), expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            api a.yaml            | api a.yaml         |                                           |
+            api a.yaml b.yaml     | api a.yaml         | --file                                    | only the old replicas were configured from b.yaml
+            api a.yaml            | api a.yaml b.yaml  |                                           | only the new replicas are configured from b.yaml
+            api a.yaml            | api a.yaml b.yaml  | --file                                    |
+            api                   | api                | leave=x unverified=y no-target            | --leave has no & --unverified has no & --no-target has no
+            api                   | admin              | leave=api unverified=api unverified=admin |
+            api                   | READY              | leave=api no-target                       |
+            api admin=UNUSED      | api admin          |                                           | admin is not verified
+            api admin=UNUSED      | api                | leave=admin                               |
+            """)
+    void warnings(String old, String release, String options, String expected) {
+        assertSentences(plan(old, release, options).warnings(), expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            READY                   | {}                          |            | 1
+            READY, STOPPED, CREATED | {}                          |            | 1
+            STOPPED, CREATED        | {}                          |            | 1
+            READY, renamed          | {}                          |            | 1
+            READY, RESTARTING       | {}                          |            | the service has 2 replicas
+            STOPPED, STOPPED        | {}                          |            | the service has 2 replicas
+            READY, READY            | {"scale": 3}                |            | 3
+            READY                   | {"deploy": {"replicas": 2}} |            | 2
+            READY                   | {"scale": 3}                | replicas=4 | 4
+            READY                   | {"scale": 0}                |            | the service's file asks for no replica
+            READY                   | {"container_name": "api"}   |            | two replicas cannot have the same name
+                                    | {}                          |            | the project shop has no replica of api
+            """)
+    void theNumberOfNewReplicas(String existing, String settings, String options, String expected) throws IOException {
+        ServiceDefinition definition = definition(settings);
+        Supplier<Integer> count = () -> DeploymentPlan.count(
+                definition, new SampleReplicas(existing, null).old, SampleReplicas.request(options));
+
+        if (expected.matches("\\d")) {
+            assertThat(count.get()).hasToString(expected);
+        } else {
+            assertThatThrownBy(count::get).hasMessageStartingWith(expected).hasFieldOrPropertyWithValue("exit", 78);
+        }
+    }
+
+    @Test
+    void hooksAndOneOffServicesAreSkippedJobs() throws IOException {
+        String settings =
+                """
+                {"pre_stop": [], "post_start": [], "depends_on": {
+                  "db": {"condition": "service_healthy"}, "migrate": {"condition": "service_completed_successfully"}}}
+                """;
+
+        assertThat(definition(settings).skippedJobs()).containsExactly("the pre_stop hook", "the service migrate");
+    }
+
+    private static ServiceDefinition definition(String settings) throws IOException {
+        return ServiceDefinition.of(
+                new ObjectMapper().readTree("{\"name\": \"shop\", \"services\": {\"api\": " + settings + "}}"), "api");
+    }
+}

@@ -1,0 +1,220 @@
+package io.github.rollcall.containers.internal.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.containers.internal.rules.Announcement;
+import io.github.rollcall.containers.internal.rules.DrainingName;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Simulation;
+import io.github.rollcall.harness.aws.Balancer;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.loadbalancer.Member;
+import io.github.rollcall.membership.internal.AwsMemberSource;
+import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.Shutdown;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Docker, the daemon and lbmanager on a simulated clock. Each replica has its own address. The host records a loss if a working replica
+ * stops before its linger has ended, or before a successor is in service.
+ */
+final class SimulatedHost implements ServiceHost, AutoCloseable {
+    static final List<String> GROUPS = List.of("api", "admin");
+
+    /** Ends the command without any clean-up, as SIGKILL does. */
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    final class Container {
+        final int number = ++created;
+        final int release = releases;
+        final List<String> groups = label;
+        final Member member = new Member("10.0.0." + number, 8080);
+        String name = "api-" + number;
+        Replica.State state = Replica.State.CREATED;
+        Duration lastRegistered = Duration.ofHours(-1);
+
+        boolean serves() {
+            return state == Replica.State.READY
+                    && GROUPS.stream()
+                            .anyMatch(group -> aws.ipTargetGroup(group).state(member) == Balancer.State.HEALTHY);
+        }
+
+        Replica view() {
+            List<Announcement> members = groups.stream()
+                    .map(group -> SampleReplicas.member(group, member.id(), 8080))
+                    .toList();
+            return new Replica(
+                    "" + number, name, state, false, true, members, List.of(), Set.of(), Set.of(), List.of());
+        }
+    }
+
+    final Simulation time;
+    final StrictAws aws;
+    final int count;
+    final List<Container> containers = new ArrayList<>();
+    final List<String> losses = new ArrayList<>();
+    Shutdown shutdown;
+    List<String> label = List.of("api");
+    List<String> wouldStop = List.of();
+    Consumer<Container> afterStart = container -> {};
+
+    /** Runs before each reading and after each change, with the name of the step. */
+    Consumer<String> atEachStep = step -> {};
+
+    boolean canRegister = true;
+    boolean canDeregister = true;
+    int secondsWithoutService;
+    int releases;
+    String log = "";
+    private int created;
+
+    SimulatedHost(long seed, int count) {
+        this.count = count;
+        time = new Simulation(seed);
+        aws = new StrictAws(time).lag(Duration.ZERO, Duration.ofSeconds(10));
+        GROUPS.forEach(group -> aws.ipTargetGroup(group).deregistrationDelay(Duration.ofSeconds(20)));
+        create(count);
+        start(count);
+        reconcile();
+        settle();
+        secondsWithoutService = 0;
+    }
+
+    private void reconcile() {
+        boolean hasReplacement = containers.stream()
+                .anyMatch(one -> one.state == Replica.State.READY && !one.name.endsWith(DrainingName.SUFFIX));
+        for (String name : GROUPS) {
+            Balancer group = aws.ipTargetGroup(name);
+            List<Member> keys = containers.stream()
+                    .filter(one -> one.state == Replica.State.READY && one.groups.contains(name))
+                    .filter(one -> !hasReplacement || !one.name.endsWith(DrainingName.SUFFIX))
+                    .map(one -> one.member)
+                    .toList();
+            containers.stream()
+                    .filter(one -> group.state(one.member).isRegistered())
+                    .forEach(one -> one.lastRegistered = time.elapsed());
+            keys.stream().filter(key -> canRegister).forEach(group::register);
+            group.registered().stream()
+                    .filter(member -> canDeregister && !keys.contains(member))
+                    .forEach(group::deregister);
+        }
+        secondsWithoutService += containers.stream().anyMatch(Container::serves) ? 0 : 1;
+        time.after(Duration.ofSeconds(1), this::reconcile);
+    }
+
+    void settle() {
+        time.sleep(Duration.ofMinutes(1));
+    }
+
+    /** Deploys a new release, and returns the exit code. */
+    int deploy(String options) {
+        releases++;
+        shutdown = time.shutdown();
+        DeployRequest request = SampleReplicas.request(options);
+        StepWait wait = new StepWait(request.timeout(), shutdown, time.random()::nextDouble, Log.of("api"));
+        try (InProcess.Recording recording = new InProcess.Recording()) {
+            try {
+                new Deployment(this, new AwsMemberSource(aws.clients("deploy", 0)), request, wait)
+                        .run(new ServiceDefinition("shop", Optional.of(count), false, List.of("the service migrate")));
+                return 0;
+            } catch (RollcallException e) {
+                wait.log().error(e.getMessage());
+                return e.exit();
+            } catch (Killed e) {
+                return 137;
+            } finally {
+                log = recording.err();
+            }
+        }
+    }
+
+    List<String> names() {
+        return containers.stream().map(one -> one.name).toList();
+    }
+
+    @Override
+    public List<Replica> replicas() {
+        atEachStep.accept("read");
+        return containers.stream().map(Container::view).toList();
+    }
+
+    @Override
+    public List<String> announcedClients() {
+        return List.of("proxy");
+    }
+
+    @Override
+    public List<String> wouldStop(int total) {
+        assertThat(total).isGreaterThanOrEqualTo(containers.size());
+        return wouldStop;
+    }
+
+    @Override
+    public void create(int total) {
+        assertThat(total).as("Compose would remove the surplus").isGreaterThanOrEqualTo(containers.size());
+        while (containers.size() < total) {
+            containers.add(new Container());
+            atEachStep.accept("create");
+        }
+    }
+
+    @Override
+    public void start(int total) {
+        assertThat(containers).hasSize(total);
+        for (Container one : List.copyOf(containers)) {
+            if (one.state.isStopped()) {
+                one.state = Replica.State.STARTING;
+                time.after(
+                        Duration.ofSeconds(1 + time.random().nextInt(8)),
+                        () -> one.state = one.state == Replica.State.STARTING ? Replica.State.READY : one.state);
+                afterStart.accept(one);
+                atEachStep.accept("start");
+            }
+        }
+    }
+
+    @Override
+    public void rename(Replica replica, String name) {
+        find(replica).ifPresent(one -> one.name = name);
+        atEachStep.accept("rename");
+    }
+
+    @Override
+    public void remove(Replica replica) {
+        find(replica).ifPresent(one -> {
+            containers.remove(one);
+            if (one.state.isUp() && time.elapsed().minus(one.lastRegistered).toSeconds() < 30) {
+                losses.add(one.name + " stopped while it could get requests");
+            }
+            if (one.state == Replica.State.READY && containers.stream().noneMatch(Container::serves)) {
+                losses.add(one.name + " stopped without a successor");
+            }
+        });
+        atEachStep.accept("remove");
+    }
+
+    @Override
+    public List<String> saveEvidence(Replica replica) {
+        return List.of("saved the log of " + replica.name());
+    }
+
+    private Optional<Container> find(Replica replica) {
+        return containers.stream()
+                .filter(one -> replica.id().equals("" + one.number))
+                .findFirst();
+    }
+
+    @Override
+    public void close() {
+        aws.close();
+        time.close();
+    }
+}
