@@ -9,9 +9,9 @@
 #
 # After a change to this file, docker compose up stops all replicas together. To replace them without a gap, run:
 #
-#   ./deploy.sh api
+#   etcd-presence deploy api
 #
-# If you start the service with -f or --env-file, first read docs/etcd-presence-reference.md#if-a-deployment-is-refused
+# Add the -f, --env-file and -p options with which you started the service. After --scale, also add --replicas.
 #
 # The instance's security group must allow the load balancer on ports 21200 to 21299.
 services:
@@ -24,9 +24,8 @@ services:
     labels:
       rollcall.80.announce: alb/us-east-1/api/multiple
     # A replica is announced only while this check succeeds. Its DNS name is api.svc.example.com.
-    # deploy.sh creates /dev/shm/draining to withdraw a replica that still serves requests.
     # Do not test a database or another shared dependency here, because its outage would withdraw every replica.
     healthcheck:
-      test: test ! -e /dev/shm/draining && wget -q -O /dev/null http://127.0.0.1/
+      test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1/"]
       interval: 2s
     restart: unless-stopped

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Replaces the replicas of a Compose service without a gap.
 #
+# Deprecated: use etcd-presence deploy instead. See docs/deploy-script.md.
+#
 # During a deployment, the labels of the empty volume PROJECT_SERVICE_deploying record the original number of replicas.
 # If that volume is pruned and the deployment is then interrupted, the next run keeps the increased number.
 

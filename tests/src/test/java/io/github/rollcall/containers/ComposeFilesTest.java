@@ -100,7 +100,7 @@ class ComposeFilesTest {
     }
 
     private static String commandOfTheManual() throws IOException {
-        String page = Files.readString(ToolRunner.root().resolve("docs/etcd-presence-reference.md"));
+        String page = Files.readString(ToolRunner.root().resolve("docs/deploy-script.md"));
         assertThat(page).contains(START);
         return page.lines()
                 .filter(line -> line.startsWith("COMPOSE_FILE="))

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import java.nio.file.Files;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,17 +23,31 @@ class ComposeGuideTest extends ComposeScene {
         guide.run(host, "lbmanager status");
 
         List<Integer> statuses = sendRequests();
-        guide.run(host, "shop-api-1 touch");
+        guide.run(host, "mv /usr/bin/wget");
         awaitMembers(host, 1);
         guide.await(host, "journalctl");
-        guide.run(host, "shop-api-1 rm");
+        guide.run(host, "mv /wget");
         awaitMembers(host, 2);
 
         List<String> old = fleet.balancer().registered();
-        assertThat(guide.run(host, "deploy.sh")).doesNotContain("not verified");
+        assertThat(guide.run(host, "$ etcd-presence deploy")).doesNotContain("warning");
         assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
         assertThat(statuses).containsOnly(200);
         guide.assertFollowedBefore("etcdctl txn");
+
+        // A user without root adds the health check that the deprecated script needs.
+        host.sh(
+                """
+                sed -i 's|test: .*|test: test ! -e /dev/shm/draining|' compose.yaml
+                useradd --create-home --groups docker deployer; cp compose.yaml ~deployer
+                su deployer -c "cd && etcd-presence deploy api --overlap 5s"
+                """);
+        String script = Base64.getEncoder()
+                .encodeToString(Files.readAllBytes(ToolRunner.root().resolve("examples/compose/deploy.sh")));
+        old = fleet.balancer().registered();
+        assertThat(host.sh("echo " + script + " | base64 -d > deploy.sh; JOIN_SECONDS=5 sh deploy.sh api 2>&1"))
+                .doesNotContain("not verified");
+        assertThat(fleet.balancer().registered()).hasSize(2).doesNotContainAnyElementsOf(old);
 
         // While AWS is down, a deployment is rolled back. The script's clock runs 100 times as fast.
         aws.unavailable(AwsProxy.ANY, AwsProxy.ALWAYS);
@@ -42,6 +59,7 @@ class ComposeGuideTest extends ComposeScene {
                 """);
 
         assertThat(run.exit()).as("%s", run).isEqualTo(75);
+        assertThat(host.run("etcd-presence deploy api").exit()).isEqualTo(78);
         assertThat(host.sh("docker ps --quiet")).isEqualTo(replicas);
         assertThat(statuses).containsOnly(200);
     }
@@ -61,22 +79,30 @@ class ComposeGuideTest extends ComposeScene {
             guide.run(workstation, "etcdctl txn");
             for (int i = 0; i < 2; i++) {
                 Guest host = hosts.get(i);
-                guide.with("INSTANCE_ID", ids.get(i)).run(workstation, "etcdctl del");
                 host.sh("cp compose.yaml compose.before");
                 guide.save(host, "name: shop", "compose.yaml");
-                assertThat(guide.run(host, "deploy.sh")).doesNotContain("not verified");
+                var adoption = closedAfterwards(host.enter()
+                        .args("sh", "-ec", guide.block("--adopt").commands())
+                        .start());
+                host.eventually(
+                        "the command asks for the deletion",
+                        () -> adoption.err().contains("delete its key now") || !adoption.isAlive());
+                guide.with("INSTANCE_ID", ids.get(i)).run(workstation, "etcdctl del");
+                assertThat(adoption.exit(ToolRunner.LONG_PATIENCE))
+                        .as("%s", adoption)
+                        .isZero();
             }
-            assertThat(fleet.balancer().registered()).hasSize(2).allMatch(member -> member.contains(":212"));
+            assertThat(fleet.balancer().registered()).hasSize(4).allMatch(member -> member.contains(":212"));
 
             for (int i = 0; i < 2; i++) {
                 guide.run(hosts.get(i), "compose.before");
                 guide.with("INSTANCE_ID", ids.get(i)).run(workstation, "etcdctl put");
-                awaitMembers(hosts.get(i), 2);
+                awaitMembers(hosts.get(i), 3 - i);
             }
             assertThat(fleet.balancer().registered()).allMatch(member -> member.endsWith(":3000"));
             assertThat(traffic.afterRecovery()).as(hosts.get(0)::logs).containsOnly(ShopTraffic.Result.SERVED);
         }
-        guide.assertFollowedAfter("deploy.sh");
+        guide.assertFollowedAfter("$ etcd-presence deploy");
     }
 
     private void startWithoutRollcall(List<Guest> hosts, List<String> ids) {
@@ -84,7 +110,7 @@ class ComposeGuideTest extends ComposeScene {
         onAll(
                 hosts,
                 """
-                sed -i -E 's/[0-9]+-[0-9]+:80/3000:80/; /deploy:|replicas:|labels:|announce/d; s/test ! .*&& //' compose.yaml
+                sed -i -E 's/[0-9]+-[0-9]+:80/3000:80/; /deploy:|replicas:|labels:|announce/d' compose.yaml
                 docker compose up --detach --wait
                 """);
         onWorkstation(

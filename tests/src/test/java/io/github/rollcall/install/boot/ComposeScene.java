@@ -22,10 +22,11 @@ abstract class ComposeScene extends UpgradeScene {
             systemctl stop docker.socket docker
             for programs in /docker/*/usr/*bin; do cp -r "$programs" /usr; done
             systemctl start docker
-            mkdir -p /image/bin /usr/local/lib/docker/cli-plugins
+            mkdir -p /image/bin /image/usr/bin /usr/local/lib/docker/cli-plugins
             ln -s /compose/bin/docker-compose /usr/local/lib/docker/cli-plugins/
             cp "$(find /busybox -name busybox -type f -path '*/bin/*')" /image/bin
-            for command in sh httpd wget touch rm; do ln -s busybox /image/bin/$command; done
+            for command in sh httpd mv touch rm; do ln -s busybox /image/bin/$command; done
+            ln -s /bin/busybox /image/usr/bin/wget
             image() { echo $1 > /image/index.html; tar -cC /image . | docker import --change 'CMD trap exit TERM; httpd -f & wait' - $2; }
             image shop nginx:stable-alpine
             image admin admin

@@ -41,7 +41,7 @@ class ContainerTrafficBench extends ComposeScene {
         SetUp rollcall = new SetUp(
                 "Rollcall",
                 fleet.balancer()::registered,
-                guide.block("deploy.sh").commands());
+                guide.block("$ etcd-presence deploy").commands());
         play(
                 rollcall,
                 "restart of the tools on both hosts",
