@@ -217,6 +217,34 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void aCrashAfterTheFirstRemovalKeepsTheOtherOldReplica() {
+        afterFirst("remove", () -> host.containers.get(2).state = Replica.State.STOPPED);
+
+        assertDeploys("adopt", 75, 2, 3, 4);
+
+        assertThat(host.log).contains("saved the log of api-4", "write it again");
+    }
+
+    @Test
+    void aSignalStartsNoReplicaAndRemovesNoneThatRuns() {
+        afterFirst("create", () -> host.shutdown.request("SIGINT"));
+        assertDeploys("", 75, 1, 2);
+
+        afterFirst("start", () -> host.shutdown.request("SIGINT"));
+        assertDeploys("", 75, 1, 2, 5, 6);
+        assertThat(host.log).contains("interrupted", "all replicas were kept");
+    }
+
+    @Test
+    void aWaitOutlastsATimeoutOfDocker() {
+        host.time.after(Duration.ofSeconds(20), () -> afterFirst("read", () -> inject(Fault.DOCKER_ERROR, host)));
+
+        assertDeploys("", 0, 3, 4);
+
+        assertThat(host.log).contains("waiting: Docker did not respond");
+    }
+
+    @Test
     void intermittentThrottlingDoesNotRestartThePauses() {
         AtomicInteger calls = new AtomicInteger();
         afterFirst("start", () -> host.aws.fail(request -> calls.incrementAndGet() % 5 == 0, "Throttling"));
