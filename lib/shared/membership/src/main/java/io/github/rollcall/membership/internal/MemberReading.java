@@ -6,6 +6,7 @@ import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -14,16 +15,24 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 /** The result of one attempt to read a member's health. */
 @NullMarked
 public sealed interface MemberReading {
-    String MISSING = "the load balancer or hosted zone does not exist";
+    /** Why the health is unknown. */
+    enum Reason {
+        REQUEST_FAILED,
+        BALANCER_MISSING
+    }
 
     /** AWS has reported the health. */
     record Known(MemberHealth health) implements MemberReading {}
 
     /** The request has failed, or the load balancer does not exist. */
-    record Unknown(RollcallException failure) implements MemberReading {
+    record Unknown(RollcallException failure, Reason reason) implements MemberReading {
+        public Unknown(RollcallException failure) {
+            this(failure, Reason.REQUEST_FAILED);
+        }
+
         /** Returns true if AWS has responded that the load balancer does not exist. */
         public boolean isMissing() {
-            return MISSING.equals(failure.problem());
+            return reason == Reason.BALANCER_MISSING;
         }
 
         /** Returns true if the request was throttled or got a server error. Both prove that there is a route to AWS. */
@@ -35,19 +44,25 @@ public sealed interface MemberReading {
 
     /** Returns the reading of a load balancer that does not exist. */
     static Unknown missing() {
-        return new Unknown(RollcallException.withRemedy(
-                ExitCode.CONFIG, MISSING, "check the name, the region and the AWS account", null));
+        return new Unknown(
+                RollcallException.withRemedy(
+                        ExitCode.CONFIG,
+                        "the load balancer or hosted zone does not exist",
+                        "check the name, the region and the AWS account",
+                        null),
+                Reason.BALANCER_MISSING);
     }
 
     /** Reads members of one load balancer, and returns the results in the same order. */
     static List<MemberReading> of(MemberSource source, BalancerKey key, List<Member> members) {
         try {
-            List<MemberHealth> health = new MemberReader(source, key, members, new HashSet<>())
+            return new MemberReader(source, key, members, new HashSet<>())
                     .read()
-                    .orElseThrow(() -> missing().failure());
-            return health.stream().<MemberReading>map(Known::new).toList();
+                    .map(health ->
+                            health.stream().<MemberReading>map(Known::new).toList())
+                    .orElseGet(() -> Collections.nCopies(members.size(), missing()));
         } catch (RollcallException e) {
-            return members.stream().<MemberReading>map(member -> new Unknown(e)).toList();
+            return Collections.nCopies(members.size(), new Unknown(e));
         }
     }
 }
