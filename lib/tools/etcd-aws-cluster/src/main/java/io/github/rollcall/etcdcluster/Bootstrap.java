@@ -47,7 +47,11 @@ final class Bootstrap implements AutoCloseable {
     /** Updates the offer and then probes the group. The order matters: a node that is probed may probe this node at once. */
     ClusterView observe(ClusterView unprobed) {
         ClusterView known = unprobed.withOrigin(origins.current());
-        offers.published = offer(known);
+        if (known.data().isInitialised()) {
+            offers.close();
+        } else {
+            offers.published = offer(known);
+        }
         ClusterView view = observer.probed(known, offers.isOpen() ? known.peerUrl() : null);
         followed = Optional.ofNullable(view.followedList());
         return view;

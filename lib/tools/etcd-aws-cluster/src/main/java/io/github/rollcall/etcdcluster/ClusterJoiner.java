@@ -95,6 +95,10 @@ final class ClusterJoiner implements AutoCloseable {
     /** Observes once without publishing an offer or changing anything. */
     ClusterView inspect() {
         ClusterView view = observer.observe().withOrigin(origins.current());
+        if (mode == Mode.START && view.data().isInitialised()) {
+            // Only a real restart continues without a usable token.
+            StartRules.checkToken(view);
+        }
         return mode == Mode.START && view.mayFound() ? view.withOrigin(origins.fresh(view)) : view;
     }
 
@@ -130,10 +134,8 @@ final class ClusterJoiner implements AutoCloseable {
             age.reset();
             return observer.unprobed();
         });
-        if (unprobed.data().isInitialised()
-                && !dependencies.passes(Dependency.TOKEN, () -> StartRules.checkToken(unprobed))) {
-            // etcd ignores the token if it has data.
-            observer.options().token = ClusterOptions.FALLBACK_TOKEN;
+        if (unprobed.data().isInitialised() && !dependencies.hasFailed(Dependency.TOKEN)) {
+            dependencies.passes(Dependency.TOKEN, () -> StartRules.checkToken(unprobed));
         }
         dependencies.confirm(unprobed, observer.log());
         ClusterView view = bootstrap.observe(unprobed);
@@ -161,7 +163,7 @@ final class ClusterJoiner implements AutoCloseable {
                 yield admission.start(view, ((Decision.Rejoin) decision).cluster());
             }
             case RESTART ->
-                Optional.of(EtcdEnvironment.ofExistingMember(view, ((Decision.Restart) decision).initialCluster()));
+                Optional.of(EtcdEnvironment.ofRestart(view, ((Decision.Restart) decision).initialCluster()));
             case UPDATE_PEER_URL -> {
                 age.check();
                 changes.updatePeerUrl(view, (Decision.UpdatePeerUrl) decision);

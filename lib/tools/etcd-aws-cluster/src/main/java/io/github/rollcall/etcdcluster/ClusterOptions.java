@@ -20,7 +20,6 @@ public final class ClusterOptions extends OptionGroup {
     private static final String PROXY_ASG = "PROXY_ASG";
 
     static final Path DEFAULT_DATA_DIR = Path.of("/var/lib/etcd");
-    static final int DEFAULT_MAX_MEMBERS = 7;
     static final String FALLBACK_TOKEN = "etcd-cluster";
 
     @Option(
@@ -84,7 +83,7 @@ public final class ClusterOptions extends OptionGroup {
             names = "--max-members",
             paramLabel = "N",
             description = "Maximum number of members (default: ${DEFAULT-VALUE}).")
-    int maxMembers = DEFAULT_MAX_MEMBERS;
+    int maxMembers = 7;
 
     @Option(names = "--learner", description = "Join as a learner; run --promote after etcd has started.")
     boolean learner;
@@ -168,6 +167,11 @@ public final class ClusterOptions extends OptionGroup {
     }
 
     void check() {
+        checkConnections();
+        checkMaxMembers();
+    }
+
+    void checkConnections() {
         Map.of("--client-scheme", clientScheme, "--peer-scheme", peerScheme)
                 .forEach((option, scheme) ->
                         check(scheme.matches("https?"), option + " is '" + scheme + "': expected http or https"));
@@ -177,7 +181,6 @@ public final class ClusterOptions extends OptionGroup {
         check(
                 clientPort != peerPort,
                 "--client-port and --peer-port are both " + peerPort + "; they must be different");
-        checkMaxMembers();
         check(
                 !peerTimeout.isZero() && peerTimeout.compareTo(LONGEST_PEER_TIMEOUT) <= 0,
                 "--peer-timeout is out of range: expected up to 5s, such as 2s");

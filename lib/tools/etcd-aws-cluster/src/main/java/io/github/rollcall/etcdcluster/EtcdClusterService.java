@@ -123,7 +123,8 @@ public record EtcdClusterService(
             @Nullable BackupStore store,
             DependencyRules dependencies,
             BiFunction<DecisionLog, ClusterJoiner, T> work) {
-        options.check();
+        options.checkConnections();
+        dependencies.passes(Dependency.MEMBER_LIMIT, options::checkMaxMembers);
         if (mode == Mode.START && store == null && !dependencies.hasFailed(Dependency.BACKUPS)) {
             dependencies.passes(Dependency.BACKUPS, options::checkUsableWithoutStore);
         }

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 public record EtcdEnvironment(List<String> lines) {
     static final EtcdEnvironment NOTHING = new EtcdEnvironment(List.of());
 
+    private static final String PRINTABLE = "[A-Za-z0-9_.:/,=@%+\\[\\]-]+";
+
     /** @throws RollcallException configuration when a value would need quotes */
     public EtcdEnvironment {
         lines.forEach(EtcdEnvironment::checkPrintable);
@@ -33,6 +35,12 @@ public record EtcdEnvironment(List<String> lines) {
 
     static EtcdEnvironment ofExistingMember(ClusterView view, String initialCluster) {
         return ofMember(view, "existing", initialCluster, view.token());
+    }
+
+    /** etcd ignores the token if it has data, so a token that cannot be printed is replaced. */
+    static EtcdEnvironment ofRestart(ClusterView view, String initialCluster) {
+        String token = view.token().matches(PRINTABLE) ? view.token() : ClusterOptions.FALLBACK_TOKEN;
+        return ofMember(view, "existing", initialCluster, token);
     }
 
     private static EtcdEnvironment ofMember(ClusterView view, String state, String initialCluster, String token) {
@@ -64,7 +72,7 @@ public record EtcdEnvironment(List<String> lines) {
     }
 
     static void checkPrintable(String line) {
-        if (!line.matches("[A-Z_]+=[A-Za-z0-9_.:/,=@%+\\[\\]-]+")) {
+        if (!line.matches("[A-Z_]+=" + PRINTABLE)) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
                     line + " cannot be written without quotes",

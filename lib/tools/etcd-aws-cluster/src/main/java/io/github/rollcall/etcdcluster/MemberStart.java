@@ -44,9 +44,6 @@ public final class MemberStart {
             // A member that is added but gets no parameters would never start.
             EtcdEnvironment.checkWritable(output);
         }
-        if (!dependencies.passes(Dependency.MEMBER_LIMIT, options::checkMaxMembers)) {
-            options.maxMembers = ClusterOptions.DEFAULT_MAX_MEMBERS;
-        }
         start.run(Mode.START, startup, backups.orElse(null), dependencies).writeTo(output);
     }
 

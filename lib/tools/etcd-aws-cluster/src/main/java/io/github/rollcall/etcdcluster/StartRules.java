@@ -19,11 +19,11 @@ final class StartRules {
     private StartRules() {}
 
     static Decision decide(ClusterView view) {
-        // An unprintable token must be reported before any member is changed.
-        checkToken(view);
         if (view.data().isInitialised()) {
             return ForcedStartRules.refusal(view).orElseGet(() -> new RestartRules(view).decide());
         }
+        // An unprintable token must be reported before any member is changed.
+        checkToken(view);
         return misplacedData(view).orElseGet(() -> withoutData(view));
     }
 
