@@ -64,7 +64,7 @@ record DataDirectory(
                 checkNothingRemains(dataDir, wal);
                 return NO_DATA;
             }
-            return ofLog(log.get(0), dataDir);
+            return ofLog(log, dataDir);
         } catch (NotDirectoryException e) {
             throw new RollcallException(ExitCode.CONFIG, e.getFile() + " is not a directory", e);
         } catch (IOException e) {
@@ -143,14 +143,15 @@ record DataDirectory(
         }
     }
 
-    private static DataDirectory ofLog(Path file, Path dataDir) throws IOException {
+    private static DataDirectory ofLog(List<Path> log, Path dataDir) throws IOException {
+        Path file = log.get(0);
         try (InputStream in = Files.newInputStream(file)) {
             byte[] start = in.readNBytes(LARGEST_FIRST_RECORDS);
             UnknownFieldSet metadata = metadata(ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN));
             long clusterId = number(metadata, 2);
             boolean isOnSystemDisk = disk(file).equals(disk(Path.of("/")));
             return new DataDirectory(
-                    true, number(metadata, 1), clusterId, membersOnDisk(dataDir, clusterId), isOnSystemDisk);
+                    true, number(metadata, 1), clusterId, membersOnDisk(dataDir, log, clusterId), isOnSystemDisk);
         } catch (InvalidProtocolBufferException | RuntimeException e) {
             throw new RollcallException(
                     ExitCode.DATA,
@@ -182,11 +183,11 @@ record DataDirectory(
         return message.getField(field).getVarintList().get(0);
     }
 
-    private static EtcdMembership membersOnDisk(Path dataDir, long clusterId) {
+    private static EtcdMembership membersOnDisk(Path dataDir, List<Path> log, long clusterId) {
         Path db = dataDir.resolve(DATABASE);
         try {
             String json = "[" + String.join(",", MemberDatabase.members(db)) + "]";
-            return EtcdMembership.ofPeer(Long.toHexString(clusterId), json);
+            return RaftFiles.correct(EtcdMembership.ofPeer(Long.toHexString(clusterId), json), db.getParent(), log);
         } catch (IOException | DamagedDatabaseException | RuntimeException notRead) {
             // What the other members list is asked first; this is for where none answers.
             Log.of(db.toString()).trace(notRead);
