@@ -34,6 +34,7 @@ public final class Servers {
             .resolve("rollcall");
 
     private static final Path NEWEST = CACHE.resolve("debian-testing");
+    private static final Path DEBIAN_13 = CACHE.resolve("debian-trixie");
 
     private static final Set<Integer> PORTS_GIVEN = ConcurrentHashMap.newKeySet();
 
@@ -232,8 +233,19 @@ public final class Servers {
         return Files.isDirectory(NEWEST);
     }
 
+    /** Returns true if tests/servers has fetched the etcd that {@code -Drollcall.servers=debian13} selects. */
+    public static boolean hasEtcdOfDebian13() {
+        return Files.isDirectory(DEBIAN_13.resolve("etcd-client"));
+    }
+
     /** Where tests/servers unpacks a Debian package, of the next release where those are asked for; it may not be there. */
     public static Path unpacked(String debianPackage) {
+        if (debianPackage.startsWith("etcd-") && "debian13".equals(System.getProperty("rollcall.servers"))) {
+            if (!hasEtcdOfDebian13()) {
+                throw new IllegalStateException("the etcd of Debian 13 is missing: run tests/servers --debian13");
+            }
+            return DEBIAN_13.resolve(debianPackage);
+        }
         Path newest = NEWEST.resolve(debianPackage);
         return areNewest() && Files.isDirectory(newest)
                 ? newest

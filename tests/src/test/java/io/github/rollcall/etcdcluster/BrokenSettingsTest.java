@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -102,6 +103,7 @@ class BrokenSettingsTest {
     }
 
     @Test
+    @Tag("etcd-files")
     void aMemberRestartsWithoutWhatOnlyOtherTasksNeed() throws IOException {
         stopOneOfThreeMembers();
 
@@ -128,6 +130,7 @@ class BrokenSettingsTest {
     }
 
     @Test
+    @Tag("etcd-files")
     void theChecksThatProtectDataStillRefuse() throws IOException {
         stopOneOfThreeMembers();
         Node other = lab.nodes().get(1);

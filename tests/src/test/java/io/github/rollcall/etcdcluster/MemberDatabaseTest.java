@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a real member's database tells of its cluster while etcd is off, and what a damaged one does not. */
+@Tag("etcd-files")
 class MemberDatabaseTest {
     @Test
     void readsTheMembersOfARealDatabaseAndBelievesNoDamagedOne() throws IOException {

@@ -9,7 +9,6 @@ import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdLab.Way;
 import io.github.rollcall.harness.InProcess.Run;
-import io.github.rollcall.harness.Servers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,7 @@ class RestoreTest {
 
     @Test
     @Tag("servers")
+    @Tag("etcd-files")
     void threeNewInstancesRestoreTheLatestBackup() {
         lab = new RestoreLab(EtcdLab.of(3));
         // With an empty store, --restore latest founds an empty cluster.
@@ -55,7 +55,8 @@ class RestoreTest {
         long revision =
                 nodes.get(0).etcd().get("/quorum").map(EtcdEntry::modRevision).orElseThrow();
         // The older etcd under test is 3.4.23, which cannot raise the revision.
-        assertThat(revision > RestoreCommand.REVISION_BUMP).isEqualTo(Servers.areNewest());
+        assertThat(revision > RestoreCommand.REVISION_BUMP)
+                .isNotEqualTo(nodes.get(0).status().version().equals("3.4.23"));
 
         // The option stays in the unit: a restart and a replacement neither restore nor need S3.
         lab.group.write("/data/c");

@@ -30,6 +30,24 @@ class NewerJdkAndServersTest {
         boolean newerJdk = !ToolRunner.NEWEST_JDK.equals(Path.of(System.getProperty("java.home")));
         boolean newerServers = !Servers.areNewest() && Servers.newestAreThere();
         assumeTrue(newerJdk || newerServers, "there is no newer JDK, and there are no newer servers");
+        List<String> tags = new ArrayList<>();
+        if (newerJdk) {
+            tags.add("each-jdk");
+        }
+        if (newerServers) {
+            tags.addAll(List.of("servers", "etcd-files"));
+        }
+        runAgain(tags, Servers.newestAreThere() ? "newest" : "");
+    }
+
+    @Test
+    @Timeout(value = 90, unit = TimeUnit.MINUTES)
+    void theFilesOfDebian13sEtcdAreReadToo() {
+        assumeTrue(Servers.hasEtcdOfDebian13(), "the etcd of Debian 13 has not been fetched");
+        runAgain(List.of("etcd-files"), "debian13");
+    }
+
+    private static void runAgain(List<String> tags, String servers) {
         List<String> options =
                 new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         options.add(ToolRunner.optionToTakeWhatIsBuilt());
@@ -42,15 +60,8 @@ class NewerJdkAndServersTest {
             // The campaigns combine steps that other tests run on the newer servers one by one.
             tests.add("--exclude-classname=.*CampaignTest");
         }
-        if (newerJdk) {
-            tests.add("--include-tag=each-jdk");
-        }
-        if (newerServers) {
-            tests.add("--include-tag=servers");
-        }
-        if (Servers.newestAreThere()) {
-            options.add("-Drollcall.servers=newest");
-        }
+        tags.forEach(tag -> tests.add("--include-tag=" + tag));
+        options.add("-Drollcall.servers=" + servers);
 
         Run run = ToolRunner.command(ToolRunner.NEWEST_JDK.resolve("bin/java").toString())
                 .args(options.toArray(String[]::new))

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the check with etcd's own command, on a snapshot of a real etcd. */
 @Tag("servers")
+@Tag("etcd-files")
 class DatabaseCheckTest {
     private static final int PAGE = 4096;
 
