@@ -75,6 +75,17 @@ class EtcdErrorsTest {
     }
 
     @Test
+    void aMemberWithAFullDiskIsNotCalledUnreachable() {
+        String error = "write /var/lib/etcd/member/snap/db.tmp.1561553644: no space left on device";
+
+        RollcallException failure = EtcdErrors.of(
+                Status.UNKNOWN.withDescription(error).asRuntimeException(), "http://e:2379", Duration.ofSeconds(5));
+
+        assertThat(failure.exit()).isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(failure.problem()).isEqualTo("etcd at http://e:2379 has a full disk: " + error);
+    }
+
+    @Test
     void aDeadlineThatEtcdTellsFirstIsADeadline() {
         Status late = Status.UNKNOWN.withDescription("context deadline exceeded");
 

@@ -2,6 +2,7 @@ package io.github.rollcall.etcd;
 
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.github.rollcall.etcd.internal.EtcdRefusal;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.tool.Durations;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -138,6 +139,14 @@ final class EtcdErrors {
         }
         if (EtcdRefusal.in(words).isPresent()) {
             return new RollcallException(ExitCode.REFUSED, etcd + " returned an error: " + words, problem);
+        }
+        if (status.getCode() == Status.Code.UNKNOWN && words.endsWith("no space left on device")) {
+            // etcd passes on an error of its file system without its usual prefix.
+            return RollcallException.withRemedy(
+                    ExitCode.UNAVAILABLE,
+                    etcd + " has a full disk: " + words,
+                    "see " + Runbooks.DEFRAGMENTATION,
+                    problem);
         }
         boolean isTransport =
                 switch (status.getCode()) {
