@@ -26,7 +26,7 @@ class StagingCopyTest {
         Runbook steps = new Runbook("etcd-recovery.md", "Start a copy of a running cluster");
         // These groups have one node, so the guard is lowered as the guide says.
         String original = Files.readString(ToolRunner.root().resolve("docs/guides/etcd-cluster.md"))
-                .replace("--min-members 3", "--min-members 1");
+                .replace("--min-members 2", "--min-members 1");
         String path = steps.next("--config-path ").substring("--config-path ".length());
         String edited = original.replace(steps.next("/etcd-dns"), path).replace(steps.next(NAME), COPY_NAME);
         try (RestoreLab production = new RestoreLab(EtcdLab.cluster(1));
@@ -81,7 +81,7 @@ class StagingCopyTest {
         return setting(userData, "KEY").replace("ZONE_ID", zone).replace("$address", address);
     }
 
-    private static String setting(String userData, String variable) {
+    static String setting(String userData, String variable) {
         Matcher line = Pattern.compile("\\b" + variable + "=([^'\\n]+)").matcher(userData);
         assertThat(line.find()).as(variable).isTrue();
         return line.group(1);
