@@ -1,7 +1,6 @@
 package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcd.EtcdMember;
@@ -58,7 +57,7 @@ class DiskRulesTest {
         assertThatThrownBy(() -> DataDirectory.read(link, null)).hasMessageContaining("broken symbolic link");
         Files.createDirectory(folder.resolve("disk"));
         assertThat(DataDirectory.read(link, null)).isEqualTo(DataDirectory.NO_DATA);
-        assertThatCode(() -> DataDirectory.checkWritable(link.resolve("new/data"), null))
-                .doesNotThrowAnyException();
+        assertThat(EtcdPaths.dataProblems(link.resolve("new/data"), null, DataDirectory.NO_DATA))
+                .isEmpty();
     }
 }

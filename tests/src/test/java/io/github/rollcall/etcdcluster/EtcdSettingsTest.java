@@ -3,17 +3,22 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdLab.Way;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** How the tool follows etcd's own variables and leadership, on real members. */
 @Order(3)
@@ -59,6 +64,34 @@ class EtcdSettingsTest {
         Run run = tool.run();
         assertThat(run.exit()).as("%s", run).isZero();
         node.startEtcd(Way.ENVIRONMENT_FILE, variables);
+    }
+
+    @Test
+    @Tag("servers")
+    void aNodeIsAddedOnlyIfItsEtcdCanWriteItsLog(@TempDir Path logs) throws IOException {
+        try (EtcdLab lab = EtcdLab.cluster(1)) {
+            await().until(() -> lab.nodes().get(0).etcdLog().contains("initial cluster version"));
+            Node joiner = lab.scale(2).get(0);
+            Path file = logs.resolve("etcd/etcd.log");
+            InProcess tool = joiner.tool("--output", joiner.parameters.toString())
+                    .env("PATH", EtcdLab.pathWithEtcd())
+                    .env("ETCD_LOGGER", "zap")
+                    .env("ETCD_LOG_OUTPUTS", file.toString());
+
+            Run refused = tool.run();
+            assertThat(refused.exit()).as("%s", refused).isEqualTo(78);
+            assertThat(lab.members()).hasSize(1);
+            Run check = tool.args("--check", "--json").run();
+            assertThat(check.exit()).as("%s", check).isEqualTo(78);
+            assertThat(CheckReport.of(check).row("etcd paths").remedy()).contains("ReadWritePaths=" + file.getParent());
+
+            Files.createDirectory(file.getParent());
+            Run added = tool.run();
+            assertThat(added.exit()).as("%s", added).isZero();
+            joiner.startEtcd(Way.ENVIRONMENT_FILE, Map.of("ETCD_LOGGER", "zap", "ETCD_LOG_OUTPUTS", file.toString()));
+            lab.awaitMembers(lab.nodes());
+            assertThat(file).isNotEmptyFile();
+        }
     }
 
     @Test

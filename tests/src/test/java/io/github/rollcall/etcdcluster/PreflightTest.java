@@ -16,6 +16,7 @@ import io.github.rollcall.harness.Tier;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,24 @@ class PreflightTest extends ClusterScene {
             refused(Verdict.JOIN, mount + " is not writable");
             options("--data-dir", "" + folder, "--wal-dir", mount + "/wal");
             refused(Verdict.JOIN, mount + " is not writable");
+        }
+    }
+
+    @Test
+    void aReadOnlyLogPreventsOnlyAnAdditionThatWouldFail() throws IOException {
+        Path mount = folder.resolve("disk");
+        try (SmallDisk disk = new SmallDisk(mount, "1m")) {
+            Files.createFile(mount.resolve("old.log"));
+            disk.makeReadOnly();
+            install("etcd", "etcd Version: 3.5.16");
+            for (String file : List.of(mount + "/old.log", mount + "/new.log")) {
+                variables.put("ETCD_LOG_OUTPUTS", "stderr," + file);
+                refused(Verdict.JOIN, "add ReadWritePaths=" + file);
+            }
+            List.of(Verdict.NEW, Verdict.REJOIN, Verdict.RESTART).forEach(this::check);
+
+            variables.put("ETCD_ENABLE_LOG_ROTATION", "true");
+            assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("add ReadWritePaths=" + mount);
         }
     }
 

@@ -125,7 +125,30 @@ class CheckUnitBootTest extends BootScene {
         softly.assertThat(guest.sh("ls /run; systemctl list-units --all --no-legend 'rollcall-*'"))
                 .doesNotContain("report", "rollcall-check");
         softly.assertThat(moto.members(balancer)).containsExactly(id);
+        namesEachPathThatEtcdCannotWrite();
         softly.assertAll();
+    }
+
+    private void namesEachPathThatEtcdCannotWrite() {
+        guest.sh(
+                """
+                systemctl stop etcd-in-group; mkdir /data; cp -a /var/lib/etcd /data/etcd
+                printf 'ETCD_DATA_DIR=/data/etcd\\nETCD_LOGGER=zap\\nETCD_LOG_OUTPUTS=/var/log/etcd.log\\n' >> /etc/default/etcd-in-group
+                """);
+        softly.assertThat(
+                        guest.run("etcd-aws-cluster --check-unit etcd-in-group").out())
+                .contains("ReadWritePaths=/data/etcd", "ReadWritePaths=/var/log/etcd.log");
+        guest.sh(
+                """
+                install -o etcd -m 640 /dev/null /var/log/etcd.log
+                cd /etc/systemd/system; mkdir -p etcd-in-group.service.d
+                printf '[Service]\\nReadWritePaths=/data/etcd\\nReadWritePaths=/var/log/etcd.log\\n' > etcd-in-group.service.d/paths.conf
+                systemctl daemon-reload
+                """);
+        expect("etcd-aws-cluster", "etcd-in-group", "etcd paths", "ok", "writable for etcd");
+        guest.sh("systemctl --no-block start etcd-in-group");
+        guest.awaitActive("etcd-in-group");
+        expect("etcd-aws-cluster", "etcd-watch", "data directory", "ok", "/data/etcd has the data");
     }
 
     private void reportsMistakesThatSystemdAccepts() {

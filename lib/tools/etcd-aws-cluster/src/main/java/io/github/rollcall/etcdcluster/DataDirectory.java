@@ -95,24 +95,6 @@ record DataDirectory(
         }
     }
 
-    /** Finds out whether a new member's etcd, which runs as the same user, could write its data. @throws RollcallException when not */
-    static void checkWritable(Path dataDir, Path walDir) {
-        // etcd makes a new log beside its place, and renames it.
-        for (Path dir : walDir == null ? List.of(dataDir) : List.of(dataDir, walDir.resolveSibling("wal.tmp"))) {
-            Path existing = dir.toAbsolutePath();
-            while (!Files.exists(existing)) {
-                existing = existing.getParent();
-            }
-            if (!Files.isWritable(existing)) {
-                throw RollcallException.withRemedy(
-                        ExitCode.CONFIG,
-                        existing + " is not writable, so etcd could not store its data",
-                        "check its owner and the unit's ReadWritePaths=. This node was not added",
-                        new NoSuchElementException());
-            }
-        }
-    }
-
     /** Beside what a lost log's member has left etcd would begin anew, with the old keys. Before its first log it has no members there. */
     private static void checkNothingRemains(Path dataDir, Path wal) throws IOException {
         Path db = dataDir.resolve(DATABASE);

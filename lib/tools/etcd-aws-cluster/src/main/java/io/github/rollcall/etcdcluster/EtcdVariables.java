@@ -20,6 +20,9 @@ final class EtcdVariables {
     /** etcd ignores an empty variable, and reads the other values as false. */
     private static final Set<String> OFF = Set.of("", "0", "f", "F", "false", "False", "FALSE");
 
+    /** etcd parses a boolean with Go's {@code strconv.ParseBool}. */
+    private static final Set<String> ON = Set.of("1", "t", "T", "true", "True", "TRUE");
+
     /**
      * One of etcd's ports.
      *
@@ -64,6 +67,16 @@ final class EtcdVariables {
 
     private EtcdVariables(Map<String, String> variables) {
         this.variables = variables;
+    }
+
+    /** Returns the value that etcd would use, or an empty string. With a configuration file, etcd ignores its variables. */
+    static String effective(Map<String, String> variables, String name) {
+        return variables.getOrDefault("ETCD_CONFIG_FILE", "").isEmpty() ? variables.getOrDefault(name, "") : "";
+    }
+
+    /** Returns true if etcd would read the variable as true. */
+    static boolean isOn(Map<String, String> variables, String name) {
+        return ON.contains(effective(variables, name));
     }
 
     /** Returns one warning for each conflict. */

@@ -7,9 +7,7 @@ import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.tool.ExitCode;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,9 +17,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ForcedStartRules {
     private static final String VARIABLE = "ETCD_FORCE_NEW_CLUSTER";
-
-    /** etcd parses the variable with Go's {@code strconv.ParseBool}. */
-    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "True", "TRUE");
 
     private ForcedStartRules() {}
 
@@ -49,10 +44,7 @@ final class ForcedStartRules {
 
     /** Returns true if etcd would read the variable as true. */
     static boolean isForced(ClusterView view) {
-        Map<String, String> variables = view.options().variables();
-        // With a configuration file, etcd ignores its variables.
-        return TRUE.contains(variables.getOrDefault(VARIABLE, ""))
-                && variables.getOrDefault("ETCD_CONFIG_FILE", "").isEmpty();
+        return EtcdVariables.isOn(view.options().variables(), VARIABLE);
     }
 
     /** A majority counts even without a leader, because an election is normal just after this member has stopped. */

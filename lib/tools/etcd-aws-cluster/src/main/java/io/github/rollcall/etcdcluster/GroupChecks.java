@@ -10,12 +10,14 @@ import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
 import io.github.rollcall.etcdcluster.internal.check.DiskCheck;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
+import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import io.github.rollcall.etcdcluster.internal.start.InstalledEtcd;
 import io.github.rollcall.etcdcluster.internal.start.RestoreChoice;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -73,21 +75,35 @@ public final class GroupChecks implements AutoCloseable {
         return options.restore();
     }
 
-    /** Checks that the data directory can be read, and that a new member could write to it. */
+    /** Checks that the data directory can be read. */
     public static Finding dataDirectory(ClusterOptions options) {
         DataDirectory data = DataDirectory.read(options.dataDir(), options.walDir());
-        if (data.isInitialised()) {
-            return Finding.ok(options.dataDir() + " has the data of member " + Long.toHexString(data.memberId()));
+        return Finding.ok(options.dataDir()
+                + (data.isInitialised()
+                        ? " has the data of member " + Long.toHexString(data.memberId())
+                        : " has no data"));
+    }
+
+    /**
+     * Returns a finding for each path that etcd could not write, or one finding if there is no such path. They are warnings,
+     * because the check may run as another user than etcd.
+     */
+    public static List<Finding> paths(ClusterOptions options) {
+        DataDirectory data = DataDirectory.read(options.dataDir(), options.walDir());
+        Optional<EtcdVersion> installed =
+                new InstalledEtcd(options.variables()).report().version();
+        List<Finding> problems = new ArrayList<>(EtcdPaths.dataProblems(options.dataDir(), options.walDir(), data));
+        if (installed.isEmpty()) {
+            // If etcd runs in a container, this tool needs to write only for a restore.
+            return data.isInitialised() || problems.isEmpty()
+                    ? List.of(Finding.notChecked("this needs the version of the etcd on the PATH"))
+                    : problems;
         }
-        try {
-            DataDirectory.checkWritable(options.dataDir(), options.walDir());
-            return Finding.ok(
-                    options.dataDir() + " has no data, and is writable for " + System.getProperty("user.name"));
-        } catch (RollcallException e) {
-            return Finding.warning(
-                    options.dataDir() + " is not writable for " + System.getProperty("user.name"),
-                    "run the check as etcd's user, and check the owner of the directory");
-        }
+        problems.addAll(EtcdPaths.logProblems(options.variables(), installed.get()));
+        problems.addAll(EtcdPaths.logWarnings(options.variables(), installed.get()));
+        return problems.isEmpty()
+                ? List.of(Finding.ok("etcd's data and logs are writable for " + System.getProperty("user.name")))
+                : problems;
     }
 
     /** Returns the name of the group, if AWS reported it. */

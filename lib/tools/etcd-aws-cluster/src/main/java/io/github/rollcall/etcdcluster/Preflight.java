@@ -63,11 +63,7 @@ final class Preflight {
             case JOIN -> {
                 checkNotOlderThanCluster(view);
                 checkNewMember(view);
-                if (installedVersion().isPresent()) {
-                    // An etcd on the PATH runs as the same user as this tool.
-                    DataDirectory.checkWritable(
-                            view.options().dataDir(), view.options().walDir());
-                }
+                installedVersion().ifPresent(version -> checkPaths(view.options(), version));
             }
             case UPDATE_PEER_URL, EJECT, REPLACE, LEAVE, PROMOTE, DONE, WAIT, REFUSE -> {}
         }
@@ -117,6 +113,13 @@ final class Preflight {
                 .ifPresent(problem ->
                         log.warn("skipping the checks of etcd's version and directories", problem.problem()));
         return report.version();
+    }
+
+    /** An etcd on the PATH runs as the same user as this tool. */
+    private void checkPaths(ClusterOptions options, EtcdVersion version) {
+        EtcdPaths.logWarnings(variables, version).forEach(log::warn);
+        EtcdPaths.refuseAny(EtcdPaths.dataProblems(options.dataDir(), options.walDir(), DataDirectory.NO_DATA));
+        EtcdPaths.refuseAny(EtcdPaths.logProblems(variables, version));
     }
 
     private void checkNewMember(ClusterView view) {

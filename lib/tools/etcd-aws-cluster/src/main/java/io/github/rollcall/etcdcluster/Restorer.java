@@ -117,7 +117,7 @@ final class Restorer implements AutoCloseable {
     void stage(ClusterView view, Decision.Restore restore) {
         close();
         Backup backup = restore.origin().backup();
-        DataDirectory.checkWritable(options.dataDir(), options.walDir());
+        EtcdPaths.refuseAny(EtcdPaths.dataProblems(options.dataDir(), options.walDir(), view.data()));
         Log.of(view.id())
                 .info(
                         "restoring",

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A start: The group with its hooks and health checks, both ports of every other instance, the quorum, the data directory
- *       and its free space, etcd's version, quota and variables, {@code --output}, and what the next start would do.
+ *       and its free space, etcd's version, quota, paths and variables, {@code --output}, and what the next start would do.
  *   <li>A start with a store: Also reading the store, the backup that would be restored and its age, the restore command, and
  *       the space for a restore.
  *   <li>{@code --watch}: The group and its health checks, both ports of every other instance, the local member, writing to
@@ -180,6 +180,8 @@ public final class SetUpCheck {
         GroupRows host = GroupRows.ofMember(list, commands);
         Fact<Finding> data =
                 list.find("data directory", () -> GroupChecks.dataDirectory(commands.cluster), found -> found);
+        list.group("etcd paths", data, (rows, readable) -> GroupChecks.paths(commands.cluster)
+                .forEach(path -> rows.report("etcd paths", path)));
         Fact<GroupChecks> group = host.observe(Mode.START, data);
         list.group("peer ports", group, (rows, found) -> found.addPeerPorts(rows));
         list.group("etcd quorum", group, this::clusterOfStart);

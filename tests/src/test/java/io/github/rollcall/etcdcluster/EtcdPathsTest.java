@@ -1,0 +1,46 @@
+package io.github.rollcall.etcdcluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EtcdPathsTest {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            4 | ''                         | OTHER=1                       | 0 | 0
+            4 | default                    | OTHER=1                       | 0 | 0
+            5 | stdout,systemd/journal     | OTHER=1                       | 0 | 0
+            5 | /dev/null                  | OTHER=1                       | 0 | 0
+            5 | DIR/log                    | OTHER=1                       | 0 | 0
+            4 | DIR/log                    | OTHER=1                       | 0 | 1
+            4 | DIR/log                    | ETCD_LOGGER=zap               | 0 | 0
+            5 | DIR                        | OTHER=1                       | 1 | 0
+            5 | DIR/a/log,stderr,DIR/b/log | OTHER=1                       | 2 | 0
+            5 | file://DIR/log             | OTHER=1                       | 0 | 0
+            5 | file://DIR/my log          | OTHER=1                       | 0 | 0
+            5 | file://DIR/a/log           | OTHER=1                       | 1 | 0
+            5 | DIR/a/log                  | ETCD_CONFIG_FILE=etcd.yml     | 0 | 0
+            5 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 0 | 0
+            4 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 1 | 1
+            """)
+    void onlyALogThatPreventsTheStartIsAProblem(int minor, String outputs, String setting, int problems, int warnings) {
+        String[] other = setting.split("=", 2);
+        Map<String, String> variables =
+                Map.of("ETCD_LOG_OUTPUTS", outputs.replace("DIR", folder.toString()), other[0], other[1]);
+        EtcdVersion version = new EtcdVersion(3, minor, 0);
+
+        assertThat(EtcdPaths.logProblems(variables, version)).hasSize(problems);
+        assertThat(EtcdPaths.logWarnings(variables, version)).hasSize(warnings);
+    }
+}
