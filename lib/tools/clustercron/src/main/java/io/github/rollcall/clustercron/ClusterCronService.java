@@ -11,10 +11,12 @@ import io.github.rollcall.clustercron.internal.election.Elector;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun;
 import io.github.rollcall.clustercron.internal.jobs.CoordinatedRun.Turn;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
+import io.github.rollcall.clustercron.internal.run.InstanceProtectionApi;
 import io.github.rollcall.clustercron.internal.run.JobCommand;
 import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunListener;
 import io.github.rollcall.clustercron.internal.run.RunResult;
+import io.github.rollcall.clustercron.internal.run.ScaleInProtection;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.run.SlotLength;
 import io.github.rollcall.ec2.InstanceIdentity;
@@ -64,6 +66,7 @@ public final class ClusterCronService {
     private final CommandRunner command;
     private final RunListener listener;
     private final Log log = Log.of("clustercron");
+    private Optional<ScaleInProtection> protection = Optional.empty();
 
     /**
      * Creates the service for a job that starts now.
@@ -128,6 +131,10 @@ public final class ClusterCronService {
             }
             return act(self, elect(self));
         } finally {
+            // A pending scale-in can follow immediately, so the result is recorded and reported first.
+            if (protection.isPresent()) {
+                protection.get().end();
+            }
             command.awaitCleanUp();
         }
     }
@@ -261,9 +268,17 @@ public final class ClusterCronService {
         job.command().dependenceOnScript().ifPresent(risk -> log.warn(risk + "; " + JobCommand.EXPLICIT_SHELL));
         listener.starting();
         Optional<ShellText> text = job.shellText();
-        RunResult result = text.isEmpty() || shutdown.isRequested() ? command.run(mayRetry) : notFound(text.get());
+        Optional<Runnable> preparation = options.protectFromScaleIn ? Optional.of(this::protect) : Optional.empty();
+        RunResult result =
+                text.isEmpty() || shutdown.isRequested() ? command.run(mayRetry, preparation) : notFound(text.get());
         listener.finished(result);
         return result;
+    }
+
+    private void protect() {
+        InstanceProtectionApi api =
+                new InstanceProtectionApi(storage::aws, () -> identity.get().id());
+        protection = Optional.of(ScaleInProtection.begin(api, shutdown, time));
     }
 
     /** Fails as the runner does for a missing program, but without the rest of the word. */

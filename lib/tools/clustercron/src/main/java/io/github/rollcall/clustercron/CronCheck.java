@@ -9,6 +9,7 @@ import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.clustercron.internal.check.FleetChecks;
 import io.github.rollcall.clustercron.internal.check.JobCommandCheck;
+import io.github.rollcall.clustercron.internal.check.ProtectionChecks;
 import io.github.rollcall.clustercron.internal.check.TimeZoneCheck;
 import io.github.rollcall.clustercron.internal.election.CacheSettings;
 import io.github.rollcall.clustercron.internal.election.Fleet;
@@ -65,6 +66,9 @@ public final class CronCheck {
             FleetChecks.add(list, aws, self, identity, cron.fleet(), cron.spread);
             if (cron.fleet().kind() == Fleet.Kind.asg && cron.grace == null) {
                 list.report("--grace", missingGrace());
+            }
+            if (cron.protectFromScaleIn) {
+                ProtectionChecks.add(list, aws, self);
             }
             JobCommandCheck.add(list, job.command(), Optional.ofNullable(cron.timeout));
             if (!job.command().words().isEmpty()) {

@@ -147,6 +147,11 @@ public final class CronOptions extends OptionGroup {
     boolean noOverlap;
 
     @Option(
+            names = "--protect-from-scale-in",
+            description = "Protect this instance from scale-in while it runs the command.")
+    boolean protectFromScaleIn;
+
+    @Option(
             names = "--expect-every",
             paramLabel = "DURATION",
             converter = ExpectationConverter.class,

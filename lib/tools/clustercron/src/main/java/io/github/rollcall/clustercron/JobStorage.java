@@ -46,7 +46,8 @@ public final class JobStorage implements AutoCloseable {
 
     static JobStorage inEtcd(Supplier<EtcdConnection> connector) {
         return new JobStorage(Source.VARIABLE, "etcd", new S3Options(), connector, () -> {
-            throw new IllegalStateException("etcd needs no AWS client");
+            throw new RollcallException(
+                    ExitCode.CONFIG, "the script provides no AWS clients; use the constructor that takes a JobStorage");
         });
     }
 
@@ -81,6 +82,11 @@ public final class JobStorage implements AutoCloseable {
             options.checkUnusedWithout("--store s3://BUCKET/PREFIX");
         }
         return choice;
+    }
+
+    /** Returns the job's AWS clients, whichever store it uses. */
+    AwsClients aws() {
+        return aws.get();
     }
 
     JobStore open() {

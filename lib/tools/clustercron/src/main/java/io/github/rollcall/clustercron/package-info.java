@@ -18,6 +18,7 @@
  *       {@code CommandRunnerTest}.
  *   <li>A run without heartbeats is lost: {@code Heartbeat}, {@code RunReporter}. Tested by {@code StoreRulesTest}.
  *   <li>A command ends before its lock expires: {@code OrphanGuard}. Tested by {@code JobProcessTest}.
+ *   <li>A run removes only a protection that it may have set: {@code ScaleInProtection}. Tested by {@code ProtectionRulesTest}.
  * </ul>
  */
 package io.github.rollcall.clustercron;

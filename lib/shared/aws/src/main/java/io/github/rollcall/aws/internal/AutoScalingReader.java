@@ -32,6 +32,9 @@ public final class AutoScalingReader {
      */
     public record Membership(String instance, String group, String state, Optional<String> zone) {}
 
+    /** Says whether an instance is protected from a scale-in of its group. */
+    public record Protection(String group, boolean isProtected) {}
+
     private final Supplier<AutoScalingClient> client;
     private final Optional<Duration> timeLimit;
 
@@ -70,17 +73,34 @@ public final class AutoScalingReader {
         List<Membership> found = new ArrayList<>();
         for (int first = 0; first < instances.size(); first += MOST_IDS) {
             List<String> ids = instances.subList(first, Math.min(first + MOST_IDS, instances.size()));
-            DescribeAutoScalingInstancesResponse response = AwsErrors.translate(() -> client.get()
-                    .describeAutoScalingInstances(request -> limited(request).instanceIds(ids)));
-            if (!response.hasAutoScalingInstances()) {
-                throw AwsErrors.foreign("no list of instances");
-            }
-            response.autoScalingInstances().stream()
+            describe(ids).stream()
                     .map(AutoScalingReader::complete)
                     .filter(membership -> ids.contains(membership.instance()))
                     .forEach(found::add);
         }
         return List.copyOf(found);
+    }
+
+    /** Returns the protection of an instance, or empty if it is in no group. */
+    public Optional<Protection> protection(String instance) {
+        for (AutoScalingInstanceDetails details : describe(List.of(instance))) {
+            if (complete(details).instance().equals(instance)) {
+                if (details.protectedFromScaleIn() == null) {
+                    throw AwsErrors.foreign("an instance without its protection from scale-in");
+                }
+                return Optional.of(new Protection(details.autoScalingGroupName(), details.protectedFromScaleIn()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<AutoScalingInstanceDetails> describe(List<String> ids) {
+        DescribeAutoScalingInstancesResponse response = AwsErrors.translate(() -> client.get()
+                .describeAutoScalingInstances(request -> limited(request).instanceIds(ids)));
+        if (!response.hasAutoScalingInstances()) {
+            throw AwsErrors.foreign("no list of instances");
+        }
+        return response.autoScalingInstances();
     }
 
     /** Returns the group with this name, or empty if there is none. */

@@ -7,11 +7,13 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.SearchPath;
 import io.github.rollcall.tool.internal.Timeline;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +97,15 @@ public final class CommandRunner {
      * @param mayRetry is checked immediately before each retry
      */
     public RunResult run(BooleanSupplier mayRetry) {
+        return run(mayRetry, Optional.empty());
+    }
+
+    /**
+     * Runs the command after a preparation, whose time does not count against the timeout.
+     *
+     * @param preparation is skipped if the program is missing, because a standby waits only briefly for the release of the slot
+     */
+    public RunResult run(BooleanSupplier mayRetry, Optional<Runnable> preparation) {
         if (shutdown.isRequested()) {
             return RunResult.notStarted(stopped());
         }
@@ -107,6 +118,9 @@ public final class CommandRunner {
             return new RunResult(ExitCode.OK, 1, Duration.ZERO, "");
         }
         shutdown.forwardSignals(this::forward, "USR1", "USR2", "CONT");
+        if (preparation.isPresent() && !isProgramMissing()) {
+            preparation.get().run();
+        }
         if (settings.has(Feature.EXCLUSIVE)) {
             guard = OrphanGuard.start();
         }
@@ -124,6 +138,15 @@ public final class CommandRunner {
         guard.release();
         reportFailure(result);
         return hasTimedOut ? result.timedOut(settings.timeoutExitCode().orElse(result.exit())) : result;
+    }
+
+    private boolean isProgramMissing() {
+        try {
+            return SearchPath.of(System.getenv()).candidates(command.get(0)).stream()
+                    .noneMatch(SearchPath::isExecutable);
+        } catch (InvalidPathException notInThisLocale) {
+            return false;
+        }
     }
 
     private RunResult attempts(RunProcesses all, BooleanSupplier mayRetry, long begin) {

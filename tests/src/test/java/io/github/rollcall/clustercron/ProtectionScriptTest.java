@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code examples/cron/protect-from-scale-in} with the AWS CLI. */
-class ScaleInProtectionTest {
+class ProtectionScriptTest {
     private static final String SCRIPT =
             ToolRunner.root().resolve("examples/cron/protect-from-scale-in").toString();
     private static final String JOB =

@@ -1,0 +1,36 @@
+package io.github.rollcall.clustercron.internal.run;
+
+import io.github.rollcall.aws.AwsClients;
+import io.github.rollcall.aws.internal.AutoScalingReader;
+import io.github.rollcall.aws.internal.AutoScalingReader.Protection;
+import io.github.rollcall.aws.internal.AutoScalingWriter;
+import io.github.rollcall.tool.ExitCode;
+import io.github.rollcall.tool.RollcallException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reads and changes an instance's protection in Auto Scaling.
+ *
+ * @param instance returns the ID, and can fail if a job runs because of {@code --on-error run}
+ */
+@NullMarked
+public record InstanceProtectionApi(Supplier<AwsClients> aws, Supplier<String> instance)
+        implements ScaleInProtection.Api {
+    @Override
+    public Protection read() {
+        String id = instance.get();
+        return AutoScalingReader.of(aws.get())
+                .protection(id)
+                .orElseThrow(() -> RollcallException.withRemedy(
+                        ExitCode.CONFIG,
+                        id + " is not in an Auto Scaling group in " + aws.get().region(),
+                        "check the region, or remove --protect-from-scale-in",
+                        null));
+    }
+
+    @Override
+    public void write(Protection wanted) {
+        new AutoScalingWriter(aws.get()).setProtection(instance.get(), wanted);
+    }
+}
