@@ -225,7 +225,7 @@ class ReleaseWorkflowTest {
         new Stranger("user")
                 .jobs()
                 .elbPresence("export JBANG_REPO='" + Servers.repository() + "'; cd ../checkout\n"
-                        + block("README.md", "./jbang --version") + "cd\n" + job);
+                        + block("docs/publishing.md", "./jbang build") + "cd\n" + job);
     }
 
     private Run checkTheRelease() {
