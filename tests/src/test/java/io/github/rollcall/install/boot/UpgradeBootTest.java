@@ -106,12 +106,12 @@ class UpgradeBootTest extends UpgradeScene {
                 .isEqualTo(LAST.toString());
     }
 
-    /** Follows the changelog's section on 0.7.0. Its steps must also work with the last release. */
+    /** Follows the changelog's sections on 0.10.0 and 0.7.0. Their steps must also work with the last release. */
     private void prepareTheRollback(Guest guest, String dropIn) {
         String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
         guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
         guest.sh("sed -i '/--take-turns/!s/^OPTIONS=/&--take-turns /' /etc/default/elb-presence-nginx");
-        guide.run(guest, "s/--take-turns/");
+        changelog.run(guest, "s/--take-turns/");
         assertThat(guest.sh("cat /etc/default/elb-presence-nginx"))
                 .containsOnlyOnce("--soft-drain")
                 .doesNotContain("--take-turns");
