@@ -1,5 +1,5 @@
 # Runs tests/run for every push, pull request and release, and tests/run --rest for the default branch.
-# Weekly and on demand, the job "rest" runs tests/run --all instead. See CONTRIBUTING.md.
+# On demand, and when weekly.yml calls this workflow, the job "rest" runs tests/run --all instead. See CONTRIBUTING.md.
 name: Test
 
 on:
@@ -8,8 +8,6 @@ on:
     branches: ["**"]
   pull_request:
   workflow_call:
-  schedule:
-    - cron: "23 2 * * 1"
   workflow_dispatch:
 
 permissions:

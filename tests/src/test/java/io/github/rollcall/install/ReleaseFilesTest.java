@@ -29,11 +29,21 @@ class ReleaseFilesTest {
         assumeTrue(Files.isExecutable(actionlint), "no actionlint: run tests/servers actionlint");
 
         Run run = ToolRunner.command(actionlint.toString())
-                .args(".github/workflows/release.yml", ".github/workflows/test.yml")
+                .args(".github/workflows/release.yml", ".github/workflows/test.yml", ".github/workflows/weekly.yml")
                 .env("PATH", actionlint.getParent() + ":" + System.getenv("PATH"))
                 .start(ROOT, "");
 
         assertThat(run.exit()).as("%s", run).isZero();
+    }
+
+    @Test
+    void theScheduleHasItsOwnWorkflow() {
+        Path workflows = ROOT.resolve(".github/workflows");
+
+        assertThat(workflows.resolve("test.yml")).content().doesNotContain("schedule:");
+        assertThat(workflows.resolve("weekly.yml"))
+                .content()
+                .contains("schedule:", "uses: ./.github/workflows/test.yml");
     }
 
     @Test
