@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -182,11 +183,16 @@ public final class InProcess implements ToolCommand {
 
     /** A tool that runs or has run. Thread-safe. */
     public static final class Run implements ToolRun {
+        /** These are the names of the threads that {@code Stoppable} abandons. In a real process, the exit ends them. */
+        private static final Set<String> WORKERS = Set.of("etcd-aws-cluster", "backup");
+
+        private final ThreadGroup threads = new ThreadGroup("run");
         private final List<String> args;
         private final Shutdown shutdown = Shutdown.byCode();
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
         private final ByteArrayOutputStream err = new ByteArrayOutputStream();
         private final FutureTask<Integer> code;
+        private volatile boolean isClosed;
 
         private Run(Tool tool, Map<String, String> environment, List<String> args) {
             this.args = args;
@@ -194,7 +200,7 @@ public final class InProcess implements ToolCommand {
                 ThreadStreams.write(out, err);
                 return Tool.run(tool, environment, shutdown, args.toArray(new String[0]));
             });
-            Thread thread = new Thread(code, "tool");
+            Thread thread = new Thread(threads, code, "tool");
             thread.setDaemon(true);
             thread.start();
         }
@@ -204,10 +210,17 @@ public final class InProcess implements ToolCommand {
             return exit(PATIENCE);
         }
 
-        /** Returns the exit code, and fails if the tool does not exit within this time. */
+        /**
+         * Returns the exit code, and fails if the tool does not exit within this time. After {@link #close}, it also waits for
+         * abandoned work, which can still write files. After {@link #signal}, a test sees the state at the tool's own exit.
+         */
         public int exit(Duration patience) {
             try {
-                return code.get(patience.toSeconds(), TimeUnit.SECONDS);
+                int exit = code.get(patience.toSeconds(), TimeUnit.SECONDS);
+                if (isClosed) {
+                    awaitWorkers(patience);
+                }
+                return exit;
             } catch (TimeoutException e) {
                 throw new IllegalStateException("does not end: " + this, e);
             } catch (ExecutionException e) {
@@ -215,6 +228,17 @@ public final class InProcess implements ToolCommand {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);
+            }
+        }
+
+        private void awaitWorkers(Duration patience) throws InterruptedException, TimeoutException {
+            for (Thread thread : Thread.getAllStackTraces().keySet()) {
+                if (threads.equals(thread.getThreadGroup()) && WORKERS.contains(thread.getName())) {
+                    thread.join(patience.toMillis());
+                    if (thread.isAlive()) {
+                        throw new TimeoutException("the thread " + thread.getName() + " is still running");
+                    }
+                }
             }
         }
 
@@ -254,6 +278,7 @@ public final class InProcess implements ToolCommand {
         /** Asks it to end, if it still runs. */
         @Override
         public void close() {
+            isClosed = true;
             shutdown.request("the test is over");
         }
 
