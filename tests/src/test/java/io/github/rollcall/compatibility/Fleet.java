@@ -15,11 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Servers on which the tools of any version run the same work, so that their interfaces and data can be compared. */
 final class Fleet implements AutoCloseable {
@@ -28,14 +29,16 @@ final class Fleet implements AutoCloseable {
     /** The slot is 50 years long, so a recorded slot is still the current one when a test reads it. */
     static final String[] SLOT = {"--slot", "438000h", "--job", "report"};
 
-    final Moto moto = Moto.start();
-    final EtcdServer etcd = EtcdServer.start();
-    final String instance = moto.instance().instanceId();
+    final Moto moto;
+    final EtcdServer etcd;
+    final String instance;
     final String container = Moto.name("app");
     final Path home;
 
+    private final FleetServers servers;
     private final Function<String, ToolCommand> tools;
     private final Deque<Runnable> cleanUp = new ArrayDeque<>();
+    private final List<ToolRun> started = new ArrayList<>();
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ToolRun> daemons = new TreeMap<>();
 
@@ -46,15 +49,29 @@ final class Fleet implements AutoCloseable {
      * @param home an empty folder for the tools' files
      */
     Fleet(Function<String, ToolCommand> tools, Path home) throws IOException {
+        this(tools, home, new FleetServers());
+        cleanUp.push(servers::close);
+    }
+
+    /** Uses today's tools on servers from a pool. */
+    Fleet(FleetServers.Pool pool, Path home) throws IOException {
+        this(Fleet::currentTool, home, pool.take());
+        cleanUp.push(() -> {
+            // A daemon that is still stopping would write into the next test's servers.
+            started.forEach(ToolRun::exit);
+            pool.giveBack(servers);
+        });
+    }
+
+    private Fleet(Function<String, ToolCommand> tools, Path home, FleetServers servers) throws IOException {
+        this.servers = servers;
+        moto = servers.moto;
+        etcd = servers.etcd;
+        instance = servers.instance;
         this.tools = tools;
         this.home = home;
         Files.createDirectories(stateFolder());
         Files.writeString(home.resolve(".clustercron.ini"), "[cache]\nfilename = " + cacheFile() + "\n");
-        moto.classic("web");
-        moto.elb.registerInstancesWithLoadBalancer(
-                r -> r.loadBalancerName("web").instances(i -> i.instanceId(instance)));
-        moto.classic("shop");
-        moto.targetGroup("api", TargetTypeEnum.IP);
     }
 
     /** Returns a tool of this checkout. Only clustercron needs a process, because its job inherits the standard output. */
@@ -112,9 +129,15 @@ final class Fleet implements AutoCloseable {
         addresses.put(name, "127.0.0.1:" + Servers.freePort());
         ToolRun daemon =
                 tool.args("--log-format", "json", "--http", addresses.get(name)).start();
-        cleanUp.push(daemon::close);
+        cleanUp.push(stopperOf(daemon));
         daemons.put(name, daemon);
         return daemon;
+    }
+
+    /** Returns the action that stops a daemon. Servers return to their pool only after that daemon has exited. */
+    Runnable stopperOf(ToolRun daemon) {
+        started.add(daemon);
+        return daemon::close;
     }
 
     /** Adds what the running daemons serve and log, and what {@code lbmanager status --json} prints. */
@@ -136,7 +159,5 @@ final class Fleet implements AutoCloseable {
     @Override
     public void close() {
         cleanUp.forEach(Runnable::run);
-        etcd.close();
-        moto.close();
     }
 }

@@ -73,7 +73,7 @@ final class OptionalFeatures implements AutoCloseable {
         ToolCommand job = clustercron.args("--instance-id=" + fleet.instance, "--job=import", "--expect-every=438000h");
         ToolCommand history = clustercron.args("history", "--json", "import");
         ToolRun first = job.args("elb", "web", "sleep", "1200").start();
-        cleanUp.push(first::close);
+        cleanUp.push(fleet.stopperOf(first));
         await().until(() -> history.run().out().contains("\"running\""));
         ToolRun second = job.args("--timeout=1s", "elb", "web", "sleep", "1200").run();
         assertThat(second.exit()).as("%s", second).isGreaterThan(1);
@@ -101,7 +101,7 @@ final class OptionalFeatures implements AutoCloseable {
                 .on(metadata)
                 .args("--elb", "shop", "--leave-on", "scale-in")
                 .start();
-        cleanUp.push(daemon::close);
+        cleanUp.push(fleet.stopperOf(daemon));
         return daemon;
     }
 
@@ -119,7 +119,7 @@ final class OptionalFeatures implements AutoCloseable {
                 .args("--container", container, "--announce", "--dns", "svc.example.com")
                 .args("--instance-id", INSTANCE, "--host-ip", "10.0.0.7")
                 .start();
-        cleanUp.push(daemon::close);
+        cleanUp.push(fleet.stopperOf(daemon));
         String id = docker.docker("inspect", "--format={{.Id}}", container).strip();
         await().until(() ->
                 fleet.etcd.all("/rollcall/etcd-presence/").keySet().stream().anyMatch(key -> key.endsWith(id)));
@@ -162,7 +162,7 @@ final class OptionalFeatures implements AutoCloseable {
         ToolRun watch = clusterTool(lab)
                 .args("--watch", "--leave-on", "spot", "--http", watchAddress)
                 .start();
-        cleanUp.push(watch::close);
+        cleanUp.push(fleet.stopperOf(watch));
         watch.awaitSaid("watch: started", 1);
         return lab;
     }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,15 +23,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StoredDataTest {
     private static final String STATE = "/rollcall/lbmanager/lbManager/";
 
+    @AutoClose
+    private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
+
     private Fleet fleet;
 
     @BeforeEach
-    void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(Fleet::currentTool, home);
+    void takeServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(SERVERS, home);
     }
 
     @AfterEach
-    void stopServers() {
+    void returnServers() {
         fleet.close();
     }
 

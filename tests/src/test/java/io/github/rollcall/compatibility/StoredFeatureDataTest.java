@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens the job history, pauses, announcements, journals and backups that each release wrote, with today's tools. */
 class StoredFeatureDataTest {
+    @AutoClose
+    private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
+
     private Fleet fleet;
     private OptionalFeatures features;
 
@@ -38,13 +42,13 @@ class StoredFeatureDataTest {
     }
 
     @BeforeEach
-    void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(Fleet::currentTool, home);
+    void takeServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(SERVERS, home);
         features = new OptionalFeatures(fleet);
     }
 
     @AfterEach
-    void stopServers() {
+    void returnServers() {
         features.close();
         fleet.close();
     }

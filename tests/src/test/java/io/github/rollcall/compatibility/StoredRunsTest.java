@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,9 @@ import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Opens a job that each release recorded while one run was in progress and a later run had timed out. */
 class StoredRunsTest {
+    @AutoClose
+    private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
+
     private Fleet fleet;
     private OptionalFeatures features;
 
@@ -34,13 +38,13 @@ class StoredRunsTest {
     }
 
     @BeforeEach
-    void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(Fleet::currentTool, home);
+    void takeServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(SERVERS, home);
         features = new OptionalFeatures(fleet);
     }
 
     @AfterEach
-    void stopServers() {
+    void returnServers() {
         features.close();
         fleet.close();
     }

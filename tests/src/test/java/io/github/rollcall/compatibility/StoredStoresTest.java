@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens the job store in S3, the backup store with its history and policy, and the standby file that each release wrote. */
 class StoredStoresTest {
+    @AutoClose
+    private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
+
     private Fleet fleet;
     private OptionalFeatures features;
 
@@ -33,13 +37,13 @@ class StoredStoresTest {
     }
 
     @BeforeEach
-    void startServers(@TempDir Path home) throws IOException {
-        fleet = new Fleet(Fleet::currentTool, home);
+    void takeServers(@TempDir Path home) throws IOException {
+        fleet = new Fleet(SERVERS, home);
         features = new OptionalFeatures(fleet);
     }
 
     @AfterEach
-    void stopServers() {
+    void returnServers() {
         features.close();
         fleet.close();
     }
