@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.Library;
+import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
@@ -12,11 +13,13 @@ import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that {@code ./jbang} runs the unmodified scripts of earlier releases. */
 class EarlierReleasesTest {
@@ -48,11 +51,35 @@ class EarlierReleasesTest {
         assertIsBuiltOnce(Release.V0_1_0);
     }
 
+    /** {@code ./jbang} installs three layouts: one module as in 0.1.0, one module with {@code rollcall-all}, and several modules. */
+    static List<Release> laterLayouts() {
+        return List.of(Release.V0_12_0, Release.newest());
+    }
+
+    @Tag(Tier.LONG)
+    @ParameterizedTest
+    @MethodSource("laterLayouts")
+    void theLaterLibrariesAreBuiltOnceFromTheirCommits(Release release) throws IOException {
+        assertIsBuiltOnce(release);
+    }
+
+    /** Maven is replaced by a program that fails, because {@code tests/run} has already built each release in the same way. */
     @Tag(Tier.LONG)
     @ParameterizedTest
     @EnumSource(from = "V0_2_0")
-    void theLaterLibrariesAreBuiltOnceFromTheirCommits(Release release) throws IOException {
-        assertIsBuiltOnce(release);
+    void aScriptOfALaterReleaseStartsTheBuildOfItsCommit(Release release) throws IOException {
+        Path script = fileAt(release.commit(), "examples/operator/drain-node.java", folder);
+        Path bin = Files.createDirectory(folder.resolve("bin"));
+        Programs.write(bin.resolve("mvn"), "#!/bin/sh\necho \"$@\" >>\"$0.calls\"; exit 1\n");
+
+        Run run = jbangWithout(release.toString(), ToolRunner.root())
+                .env("PATH", bin + ":" + System.getenv("PATH"))
+                .args(script.toString(), "--help")
+                .run();
+
+        assertThat(run.errWithBuilding())
+                .contains("installing Rollcall " + release + " from commit " + release.commit());
+        assertThat(bin.resolve("mvn.calls")).content().contains("-Drollcall.commit=" + release.commit());
     }
 
     /** {@code tests/run} has built these libraries from their commits. */
