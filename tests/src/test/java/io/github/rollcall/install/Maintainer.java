@@ -3,17 +3,25 @@ package io.github.rollcall.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.Library;
+import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Has a copy of the working tree on a {@link GitHubStandIn}, and releases it with the steps of the release workflow. */
 public final class Maintainer {
     /** The tag of the working tree's version. */
     public static final String TAG = "v" + ToolRunner.version();
+
+    /** Holds a folder with the release's files and the repository for each set of bundles. */
+    private static final Map<Set<Path>, Path> PUBLICATIONS = new ConcurrentHashMap<>();
 
     private final GitHubStandIn github;
     private final Path checkout;
@@ -67,8 +75,36 @@ public final class Maintainer {
     }
 
     /** Releases the working tree with these bundles. */
-    public void release(List<Path> bundles) throws IOException {
+    void release(List<Path> bundles) throws IOException {
         assertSucceeds(runTheWorkflow(bundles));
+    }
+
+    /**
+     * Provides a first release with these bundles, for a test that does not examine the workflow. Only the first such test runs
+     * the workflow. The others get their own copy of its result.
+     */
+    public void provideRelease(List<Path> bundles) {
+        Path saved = PUBLICATIONS.computeIfAbsent(Set.copyOf(bundles), any -> releaseAndSave(bundles));
+        if (!Files.exists(github.release(TAG))) {
+            GitScene.sh(
+                    saved,
+                    "cp -R %s latest '%s'; git -C repository.git push -q '%s' catalog"
+                            .formatted(TAG, github.release(TAG).getParent(), github.repository()));
+        }
+    }
+
+    private Path releaseAndSave(List<Path> bundles) {
+        try {
+            release(bundles);
+            Path saved = Files.createTempDirectory("rollcall-publication");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> Servers.delete(saved)));
+            GitScene.sh(
+                    github.release(TAG).getParent(),
+                    "cp -R %s latest '%s' '%s'".formatted(TAG, github.repository(), saved));
+            return saved;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Moves the default branch to a version that is not released. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -29,19 +30,24 @@ class ReleaseWorkflowTest {
     private static final String RAW = "https://raw.githubusercontent.com/OWNER/REPO/catalog/";
     private static final String CHECK = ".github/release-check OWNER/REPO";
 
+    private static List<Path> bundles;
+
     @TempDir
     private Path folder;
 
     private GitHubStandIn github;
     private Maintainer maintainer;
-    private List<Path> bundles;
+
+    @BeforeAll
+    static void writeTheBundle(@TempDir Path shared) throws IOException {
+        bundles =
+                List.of(Files.writeString(shared.resolve(Bundle.fileName("elb-presence", ToolRunner.version())), "x"));
+    }
 
     @BeforeEach
     void pushTheTag() throws IOException {
         github = new GitHubStandIn(folder.resolve("github"));
         maintainer = new Maintainer(github, folder.resolve("checkout"));
-        bundles =
-                List.of(Files.writeString(folder.resolve(Bundle.fileName("elb-presence", ToolRunner.version())), "x"));
     }
 
     @AfterEach
@@ -70,7 +76,7 @@ class ReleaseWorkflowTest {
 
     @Test
     void eachToolDoesItsMainJobFromThePublishedCatalog() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
         CatalogJobs jobs = new Stranger("user").trustsTheRepository().jobs();
 
         jobs.elbPresence(block("README.md", "jbang catalog add").replace("OWNER/REPO", GitHubStandIn.REPOSITORY));
@@ -82,7 +88,7 @@ class ReleaseWorkflowTest {
 
     @Test
     void aCommandFromTheCatalogRunsFourJobsAtOnceWithoutTheServer() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
         Stranger user = new Stranger("user").trustsTheRepository();
         String install = block("README.md", "jbang install@");
         assertThat(block("docs/publishing.md", "jbang install@")).isEqualTo(install.replace("@", "@OWNER/REPO/"));
@@ -96,7 +102,7 @@ class ReleaseWorkflowTest {
 
     @Test
     void theUserDataOfAReleaseTrustsTheCatalogThatItUses() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
         String commands = Files.readString(github.release(Maintainer.TAG).resolve("elb-presence-jbang.yaml"))
                 .replaceFirst("(?s).*(catalog=.*?)retry .*(jbang --fresh install@\\S+).*", "$1$2 --version");
 
@@ -126,7 +132,7 @@ class ReleaseWorkflowTest {
     @Test
     @Tag(Tier.LONG)
     void theCheckReportsAnotherLatestReleaseAMissingBundleAndAForeignResponse() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
         Path release = github.release(Maintainer.TAG);
 
         GitScene.sh(release.getParent(), "mkdir v0.0.1; echo old >v0.0.1/install.sh; echo v0.0.1 >latest");
@@ -168,7 +174,7 @@ class ReleaseWorkflowTest {
     @Test
     @Tag(Tier.LONG)
     void copiedScriptsAndOperatorScriptsRun() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
 
         assertThat(new Stranger("tool").types(block("docs/publishing.md", "curl -fsSLO " + RAW)))
                 .contains("Usage: elb-presence");
@@ -183,7 +189,7 @@ class ReleaseWorkflowTest {
     @Test
     @Tag(Tier.LONG)
     void theScriptOfTheReadmeRuns() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
         Moto moto = Moto.shared();
         String web = moto.classic();
         String id = moto.instance().instanceId();
@@ -202,7 +208,7 @@ class ReleaseWorkflowTest {
     @Test
     @Tag(Tier.LONG)
     void theTemplateRunsWithoutACheckout() throws IOException {
-        maintainer.release(bundles);
+        maintainer.provideRelease(bundles);
         Moto moto = Moto.shared();
         String web = moto.classic();
         String id = moto.instance().instanceId();

@@ -72,10 +72,10 @@ public abstract class GuideScene extends BootScene {
                 .with("BUCKET", BUCKET);
     }
 
-    /** Runs the release workflow with the real bundles of these tools, which all tests share. */
+    /** Provides a release with the real bundles of these tools, which all tests share. */
     Maintainer release(String... tools) throws IOException {
         Maintainer maintainer = new Maintainer(github, folder.resolve("checkout"));
-        maintainer.release(
+        maintainer.provideRelease(
                 Stream.of(tools).map(tool -> Packed.bundle(tool, ".tar.gz")).toList());
         return maintainer;
     }
