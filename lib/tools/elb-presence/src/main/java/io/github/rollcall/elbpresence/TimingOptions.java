@@ -52,7 +52,7 @@ public final class TimingOptions extends OptionGroup {
 
     @Option(
             names = "--take-turns",
-            description = "In a restart, keep serving until half of the hosts can stay in service. Includes"
+            description = "Delay a restart that would leave fewer than half of the hosts in service. Includes"
                     + " --soft-drain.")
     boolean takeTurns;
 
