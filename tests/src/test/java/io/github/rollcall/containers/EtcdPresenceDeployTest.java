@@ -162,6 +162,9 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         aws.deny("DescribeTargetHealth");
         assertRefused(FAST, "--unverified " + API);
         aws.heal();
+        daemon.runContainer("sidecar", "--network", "container:shop-api-1");
+        assertRefused(FAST, "sidecar would stay in the network namespace");
+        daemon.docker("rm", "--force", "sidecar");
         shop.overrideFile("networks: {default: {driver_opts: {com.docker.network.driver.mtu: '1400'}}}");
         assertThat(exits(78, deploying())).contains("would stop shop-api-1");
 
@@ -222,7 +225,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                 services:
                   api:
                     labels: !reset {}
-                    volumes: ['%s:/out']
+                    volumes: ['%s:/out', /data]
                     command: sh -c 'trap "sleep 12; touch /out/stopped; exit" TERM; httpd -f & wait'
                     stop_grace_period: 2m
                   proxy: {image: 'nginx:stable-alpine', depends_on: [api], labels: {rollcall.announce: alb/us-east-1/api/multiple}}
@@ -230,7 +233,8 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                         .formatted(volume));
         shop.compose("up", "--detach");
 
-        assertThat(exits(0, deploying("--no-target"))).contains("the announced service proxy depends on this service");
+        assertThat(exits(0, deploying("--no-target")))
+                .contains("the announced service proxy depends on this service", "do not get the data in /data");
         assertThat(volume.resolve("stopped")).exists();
     }
 

@@ -56,6 +56,14 @@ record ComposeHost(
     }
 
     @Override
+    public List<String> sidecars(Replica replica) {
+        return docker.containers(List.of(), List.of()).stream()
+                .filter(other -> other.networkMode().equals("container:" + replica.id()))
+                .map(other -> other.published().name())
+                .toList();
+    }
+
+    @Override
     public List<String> wouldStop(int total) {
         return compose.wouldStop(total);
     }

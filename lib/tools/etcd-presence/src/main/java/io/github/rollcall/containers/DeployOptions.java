@@ -87,19 +87,29 @@ public final class DeployOptions extends OptionGroup {
             description = "As in docker compose.")
     private @Nullable String project;
 
-    @Option(names = "--host-ip", paramLabel = "ADDRESS", description = "The daemon's value, if it has one.")
+    @Option(
+            names = "--host-ip",
+            paramLabel = "ADDRESS",
+            description = "The host's address, if the daemon has this option.")
     private @Nullable String hostIp;
 
-    @Option(names = "--network", paramLabel = "NAME", split = ",", description = "The daemon's values, if it has any.")
+    @Option(
+            names = "--network",
+            paramLabel = "NAME",
+            split = ",",
+            description = "The Docker networks, if the daemon has this option.")
     private List<String> networks = List.of();
 
     @Option(
             names = "--label",
             paramLabel = "KEY[=VALUE]",
-            description = "The daemon's values, if they name a label such as rollcall.enable.")
+            description = "Accept a label with which the daemon selects containers, such as rollcall.enable.")
     private List<String> selectors = List.of();
 
-    @Option(names = "--config-path", paramLabel = "PATH", description = "The daemon's value, if it has one.")
+    @Option(
+            names = "--config-path",
+            paramLabel = "PATH",
+            description = "The path of lbmanager's keys, if the daemon has this option.")
     private String configPath = ConfigPath.DEFAULT;
 
     /** Creates the options with their defaults. */

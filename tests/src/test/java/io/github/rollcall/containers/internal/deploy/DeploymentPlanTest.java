@@ -58,7 +58,14 @@ class DeploymentPlanTest {
             api, admin                    | api                          |                     | --leave alb/us-east-1/admin
             fixed                         | api                          |                     | --adopt
             fixed                         | elb                          |                     | --adopt
-            fixed                         | api                          | adopt               |
+            fixed                         | api                          | adopt               | is in no target of the release
+            fixed hand=IN_SERVICE         | api                          | adopt               |
+            fixed hand=unverified         | api=unverified               | adopt               |
+            fixed                         | elb                          | adopt               |
+            fixed STOPPED                 | api                          | adopt               |
+            fixed, api                    | api                          | adopt               |
+            own hand=IN_SERVICE           | api                          |                     | --adopt
+            own                           | api                          |                     |
             fixed                         | READY                        | no-target           |
             fixed api                     | api admin                    |                     |
             fixed api hand=IN_SERVICE     | api admin                    |                     | --adopt
@@ -97,6 +104,7 @@ class DeploymentPlanTest {
             api                   | READY              | leave=api no-target                       |
             api admin=UNUSED      | api admin          |                                           | admin is not verified
             api admin=UNUSED      | api                | leave=admin                               |
+            api anonymous         | api anonymous      |                                           | /data, which stays in the volume old1
             """)
     void warnings(String old, String release, String options, String expected) {
         assertSentences(plan(old, release, options).warnings(), expected);
@@ -112,6 +120,7 @@ class DeploymentPlanTest {
             STOPPED, CREATED        | {}                          |            | 1
             READY, renamed          | {}                          |            | 1
             READY, RESTARTING       | {}                          |            | the service has 2 replicas
+            PAUSED                  | {}                          |            | Compose cannot add replicas while old1 is paused
             STOPPED, STOPPED        | {}                          |            | the service has 2 replicas
             READY, READY            | {"scale": 3}                |            | 3
             READY                   | {"deploy": {"replicas": 2}} |            | 2

@@ -184,7 +184,7 @@ class DeploymentSimulationTest {
         assertDeploys("leave=api", 75, 1, 2);
 
         assertThat(host.log)
-                .containsSubsequence("timed out", "unhealthy Target.", "saved the log", "new replicas were removed");
+                .containsSubsequence("timed out", "unhealthy (Target.", "saved the log", "new replicas were removed");
         assertThat(host.secondsWithoutService).isZero();
     }
 

@@ -40,6 +40,7 @@ class HandoverRuleTest {
             api                  | api STARTING                        |       | PENDING | new1 is not healthy yet
             api                  | api=IN_SERVICE FAILING              |       | UNKNOWN | its last health check
             api                  | api=IN_SERVICE UNHEALTHY            |       | FAILED  | new1 is unhealthy
+            api                  | api=IN_SERVICE PAUSED               |       | FAILED  | new1 is paused
             api                  | api=IN_SERVICE restarted            |       | FAILED  | new1 has exited
             api                  | api STARTING, api RESTARTING        |       | FAILED  | new2 has exited
             api                  | api=down STOPPED                    |       | FAILED  | has exited
@@ -84,6 +85,7 @@ class HandoverRuleTest {
             fixed hand=IN_SERVICE  | api            | PENDING | etcdctl del /lbManager/alb/us-east-1/api/multiple/i-1:3000
             fixed hand=IN_SERVICE  | elb            | CLEAR   |
             fixed hand=DRAINING    | api            | CLEAR   |
+            own hand=IN_SERVICE    | api            | PENDING | etcdctl del .*/10.0.0.9:21200
             """)
     void deregistration(String old, String release, Clearance.Kind kind, String reason) {
         assertResult(forward(old, release).deregistration(), kind, reason);
@@ -105,6 +107,7 @@ class HandoverRuleTest {
             api UNHEALTHY           | api UNHEALTHY       | CLEAR   |
             fixed hand=IN_SERVICE   | api=IN_SERVICE      | CLEAR   |
             fixed                   | api=IN_SERVICE      | FAILED  | in service in alb/us-east-1/api
+            own                     | api=IN_SERVICE      | FAILED  | in service in alb/us-east-1/api
             """)
     void aRollbackRemovesOnlyRedundantReplicas(String old, String release, Clearance.Kind kind, String reason) {
         SampleReplicas sample = new SampleReplicas(old, release);

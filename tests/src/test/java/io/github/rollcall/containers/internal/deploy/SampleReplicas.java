@@ -88,7 +88,7 @@ final class SampleReplicas {
                         word));
             } else if (parts[0].equals("hand")) {
                 manualStates.put(port, parts[1]);
-            } else if (!word.matches("fixed|renamed|restarted|unchecked|invalid")) {
+            } else if (!word.matches("fixed|renamed|restarted|unchecked|invalid|own|anonymous")) {
                 Announcement member = member(parts[0], "i-1", port);
                 members.add(member);
                 states.put(member, parts[1]);
@@ -102,8 +102,10 @@ final class SampleReplicas {
                 !words.contains("unchecked"),
                 members,
                 words.contains("invalid") ? List.of("a label is ignored") : List.of(),
-                state.isUp() ? Set.of(port) : Set.of(),
+                state.isUp() && !words.contains("own") ? Set.of(port) : Set.of(),
                 words.contains("fixed") ? Set.of(port) : Set.of(),
+                words.contains("own") ? List.of(new Member("10.0.0.9", port)) : List.of(),
+                Map.of("/data", words.contains("anonymous") ? name : "shared"),
                 files);
     }
 

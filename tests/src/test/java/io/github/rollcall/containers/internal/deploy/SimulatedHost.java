@@ -16,6 +16,7 @@ import io.github.rollcall.tool.Shutdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -52,7 +53,18 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
                     .map(group -> SampleReplicas.member(group, member.id(), 8080))
                     .toList();
             return new Replica(
-                    "" + number, name, state, false, true, members, List.of(), Set.of(), Set.of(), List.of());
+                    "" + number,
+                    name,
+                    state,
+                    false,
+                    true,
+                    members,
+                    List.of(),
+                    Set.of(),
+                    Set.of(),
+                    List.of(),
+                    Map.of(),
+                    List.of());
         }
     }
 
@@ -149,6 +161,11 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
     @Override
     public List<String> announcedClients() {
         return List.of("proxy");
+    }
+
+    @Override
+    public List<String> sidecars(Replica replica) {
+        return List.of();
     }
 
     @Override

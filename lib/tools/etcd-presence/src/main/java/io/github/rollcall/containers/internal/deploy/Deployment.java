@@ -60,7 +60,8 @@ public final class Deployment {
         int count = plan.created().size();
         Set<String> idle = plan.idleTargets();
         boolean hasNumber = request.replicas().or(definition::replicas).isPresent();
-        String remedy = "to finish, run the command again" + (hasNumber ? "" : " with --replicas " + count);
+        String remedy =
+                "correct any cause above, and run the command again" + (hasNumber ? "" : " with --replicas " + count);
         try {
             start(isOld, idle);
             wait.until(
@@ -94,10 +95,17 @@ public final class Deployment {
     /** Creates the new replicas, and removes them again unless they may start. */
     private DeploymentPlan prepare(ServiceDefinition definition, List<Replica> existing) {
         int count = DeploymentPlan.count(definition, existing, request);
+        List<String> sidecars =
+                existing.stream().flatMap(one -> host.sidecars(one).stream()).toList();
+        if (!sidecars.isEmpty()) {
+            throw DeploymentPlan.refusal(
+                    String.join(", ", sidecars) + " would stay in the network namespace of a removed replica;"
+                            + " replace network_mode with a network, and apply that change with docker compose up, which causes a gap");
+        }
         requireThatNothingStops(existing.size() + count);
         Predicate<Replica> isCreated = not(among(existing)).and(one -> one.state() == Replica.State.CREATED);
         try {
-            log.info("creating the new replicas", "replicas", count);
+            log.info("creating the new replicas", "count", count);
             host.create(existing.size() + count);
             HandoverRule now = observe(among(DeploymentPlan.previousRelease(existing)), isCreated);
             if (now.staying().size() != count) {

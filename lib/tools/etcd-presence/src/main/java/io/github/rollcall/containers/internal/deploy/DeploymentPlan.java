@@ -19,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record DeploymentPlan(List<Replica> old, List<Replica> created, MemberStates aws, DeployRequest request) {
+    private static final String ADOPTION = "docs/guides/compose.md#moving-a-live-service";
+
     /** Returns the replicas that show the previous release. Stopped replicas count only if the whole service has stopped. */
     static List<Replica> previousRelease(List<Replica> all) {
         boolean isStopped = all.stream().allMatch(one -> one.state().isStopped());
@@ -42,6 +44,12 @@ record DeploymentPlan(List<Replica> old, List<Replica> created, MemberStates aws
         if (definition.hasContainerName()) {
             throw refusal("two replicas cannot have the same name; remove container_name from the service");
         }
+        for (Replica replica : all) {
+            if (replica.state() == Replica.State.PAUSED) {
+                throw refusal(
+                        "Compose cannot add replicas while " + replica.name() + " is paused; unpause it or stop it");
+            }
+        }
         long existing =
                 previousRelease(all).stream().filter(one -> !one.isWithdrawn()).count();
         Optional<Integer> given = request.replicas().or(definition::replicas);
@@ -63,7 +71,7 @@ record DeploymentPlan(List<Replica> old, List<Replica> created, MemberStates aws
         // The targets of an invalid label would look dropped, and the remedy for that would be wrong.
         if (!release().problems().isEmpty()) {
             return release().problems().stream()
-                    .map(problem -> problem + "; correct the label")
+                    .map(problem -> problem + "; correct the label, or repeat the daemon's options")
                     .toList();
         }
         List<String> refusals = new ArrayList<>();
@@ -71,7 +79,9 @@ record DeploymentPlan(List<Replica> old, List<Replica> created, MemberStates aws
                 .forEach(member -> checkTarget(member, refusals));
         checkChangedTargets(refusals);
         checkPorts(refusals);
-        if (!release().hasHealthCheck() && !isCheckedByAws()) {
+        old.forEach(replica -> checkAdoption(replica, refusals));
+        // A corrected label can add the target group that checks the replicas.
+        if (refusals.isEmpty() && !release().hasHealthCheck() && !isCheckedByAws()) {
             refusals.add("neither Docker nor a verified target group checks the new replicas; add a health check");
         }
         lostFiles()
@@ -90,6 +100,12 @@ record DeploymentPlan(List<Replica> old, List<Replica> created, MemberStates aws
                 .filter(file -> old.stream().anyMatch(one -> !file.isIn(one.files())))
                 .forEach(file -> warnings.add("only the new replicas are configured from " + file.relative()
                         + "; to leave it out, name all files with " + file.option() + ", and deploy again"));
+        old.forEach(one -> one.volumes().forEach((path, volume) -> {
+            if (!release().volumes().getOrDefault(path, volume).equals(volume)) {
+                warnings.add("the new replicas do not get the data in " + path + ", which stays in the volume " + volume
+                        + "; to share data between releases, mount the same named volume");
+            }
+        }));
         request.leave().stream()
                 .filter(target -> !Replica.targets(old).contains(target))
                 .forEach(target -> warnings.add("--leave has no effect, because no replica names " + target));
@@ -164,19 +180,29 @@ record DeploymentPlan(List<Replica> old, List<Replica> created, MemberStates aws
                         || old.stream().anyMatch(one -> one.hostPorts().contains(port)))
                 .forEach(port -> refusals.add(
                         "two replicas cannot share the host port " + port + "; publish a range, such as 21200-21299"));
-        old.stream()
-                .filter(one -> !request.adopt() && mayBeRegisteredByHand(one))
-                .forEach(one ->
-                        refusals.add(one.name() + " may be registered by hand, and the first key would deregister it;"
-                                + " follow docs/guides/compose.md#moving-a-live-service, and give --adopt"));
     }
 
-    private boolean mayBeRegisteredByHand(Replica replica) {
-        boolean getsFirstLabel =
-                replica.members().isEmpty() && !release().members().isEmpty();
-        return (getsFirstLabel && !replica.fixedPorts().isEmpty())
-                || replica.manualMembers(created)
-                        .anyMatch(member -> aws.is(member, State.IN_SERVICE, State.INITIAL, State.OUT_OF_SERVICE));
+    private void checkAdoption(Replica replica, List<String> refusals) {
+        List<Announcement> candidates = replica.manualMembers(created).toList();
+        boolean isRegistered = candidates.stream()
+                .anyMatch(
+                        member -> aws.is(member, State.IN_SERVICE, State.INITIAL, State.OUT_OF_SERVICE, State.UNUSED));
+        boolean isSuspected = replica.members().isEmpty()
+                && !release().members().isEmpty()
+                && !replica.fixedPorts().isEmpty();
+        if (!request.adopt() && (isRegistered || isSuspected)) {
+            refusals.add(replica.name() + " may be registered by hand, and the first key would deregister it; follow "
+                    + ADOPTION + ", and give --adopt");
+            return;
+        }
+        boolean isAbsent = candidates.stream().anyMatch(member -> !member.isShared())
+                && candidates.stream().allMatch(member -> aws.is(member, State.ABSENT, State.DRAINING));
+        // If another old replica has a label, an unfinished adoption may already have deleted the key.
+        if (isSuspected && isAbsent && Replica.members(old).isEmpty()) {
+            refusals.add(replica.name()
+                    + " is in no target of the release, and may serve another one; correct the label, or write its key as in "
+                    + ADOPTION + "; if it gets no traffic, run docker compose up --detach instead");
+        }
     }
 
     private Stream<Replica.Source> lostFiles() {

@@ -65,15 +65,13 @@ record HandoverRule(List<Replica> going, List<Replica> staying, MemberStates aws
     }
 
     private static Clearance health(Replica replica) {
-        if (replica.hasFailed()) {
-            return new Clearance(
-                    Kind.FAILED,
-                    replica.name() + (replica.state() == Replica.State.UNHEALTHY ? " is unhealthy" : " has exited"));
-        }
-        return switch (replica.state()) {
+        return switch (replica.hasRestarted() ? Replica.State.RESTARTING : replica.state()) {
+            case CREATED, STOPPED, RESTARTING -> new Clearance(Kind.FAILED, replica.name() + " has exited");
+            case UNHEALTHY -> new Clearance(Kind.FAILED, replica.name() + " is unhealthy");
+            case PAUSED -> new Clearance(Kind.FAILED, replica.name() + " is paused");
             case STARTING -> new Clearance(Kind.PENDING, replica.name() + " is not healthy yet");
             case FAILING -> new Clearance(Kind.UNKNOWN, replica.name() + " has failed its last health check");
-            default -> Clearance.CLEAR;
+            case READY -> Clearance.CLEAR;
         };
     }
 
@@ -106,8 +104,11 @@ record HandoverRule(List<Replica> going, List<Replica> staying, MemberStates aws
         List<Announcement> others = members(staying, going)
                 .filter(other -> other.balancerName().equals(member.balancerName()))
                 .toList();
+        // A replica that was registered by hand can have lost its registration to the first key.
         boolean isUsed = Replica.targets(staying).contains(member.balancerName())
-                || staying.stream().anyMatch(one -> !one.fixedPorts().isEmpty());
+                || staying.stream()
+                        .anyMatch(one ->
+                                one.members().isEmpty() || !one.fixedPorts().isEmpty());
         if (!isUsed || others.stream().anyMatch(other -> aws.is(other, State.IN_SERVICE))) {
             return Clearance.CLEAR;
         }

@@ -60,7 +60,10 @@ record MemberStates(Map<Announcement, MemberReading> readings) {
     String describe(Announcement member) {
         return member.balancerName() + ": "
                 + (readings.get(member) instanceof MemberReading.Known known
-                        ? member.member().member() + " is " + known.health().words()
+                        ? member.member().member() + " is " + known.health().word()
+                                + (known.health().description().isEmpty()
+                                        ? ""
+                                        : " (" + known.health().description() + ")")
                         : failure(member).orElseThrow().getMessage());
     }
 }

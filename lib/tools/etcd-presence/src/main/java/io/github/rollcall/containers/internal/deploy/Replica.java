@@ -5,6 +5,7 @@ import io.github.rollcall.containers.internal.rules.DrainingName;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
  * @param problems one sentence for each label that the daemon ignores
  * @param hostPorts the host ports on which the container can be reached now
  * @param fixedPorts the host ports that its configuration names without a range
+ * @param ownEndpoints the container's own addresses, each without a port and with each exposed port
+ * @param volumes the names of its volumes, by their paths in the container
  * @param files the files from which Compose configured it
  */
 @NullMarked
@@ -31,6 +34,8 @@ public record Replica(
         List<String> problems,
         Set<Integer> hostPorts,
         Set<Integer> fixedPorts,
+        List<Member> ownEndpoints,
+        Map<String, String> volumes,
         List<Source> files) {
     enum State {
         /** The container has never started. */
@@ -43,8 +48,8 @@ public record Replica(
         READY,
         /** The container is still healthy, but its last health check failed. */
         FAILING,
-        /** The container is unhealthy or paused. */
-        UNHEALTHY;
+        UNHEALTHY,
+        PAUSED;
 
         /** Returns true if the container has its ports and addresses. */
         boolean isUp() {
@@ -74,7 +79,7 @@ public record Replica(
     }
 
     boolean hasFailed() {
-        return hasRestarted || !state.isUp() || state == State.UNHEALTHY;
+        return hasRestarted || !state.isUp() || state == State.UNHEALTHY || state == State.PAUSED;
     }
 
     boolean isWithdrawn() {
@@ -95,18 +100,26 @@ public record Replica(
         return replicas.stream().flatMap(one -> one.members.stream()).distinct().toList();
     }
 
-    /** Returns the members that this replica has if it was registered by hand in a target group that only the others name. */
+    /** Returns the members that this replica can have if it was registered by hand in a target that only the others name. */
     Stream<Announcement> manualMembers(List<Replica> others) {
         return members(others).stream()
-                .filter(other -> !other.isShared() && !targets().contains(other.balancerName()))
-                .flatMap(other -> hostPorts.stream().sorted().map(port -> onPort(other, port)))
+                .filter(other -> !targets().contains(other.balancerName()))
+                .flatMap(other -> membersLike(other.member())
+                        .map(member -> new Announcement(
+                                other.path(), new MemberKey(other.member().balancer(), member))))
                 .distinct();
     }
 
-    private static Announcement onPort(Announcement other, int port) {
-        MemberKey key = other.member();
-        return new Announcement(
-                other.path(),
-                new MemberKey(key.balancer(), new Member(key.member().id(), port)));
+    private Stream<Member> membersLike(MemberKey other) {
+        return switch (other.balancer().type()) {
+            case ALB ->
+                Stream.concat(
+                        hostPorts.stream()
+                                .sorted()
+                                .map(port -> new Member(other.member().id(), port)),
+                        ownEndpoints.stream().filter(own -> own.port() != null));
+            case ROUTE53 -> ownEndpoints.stream().filter(own -> own.port() == null);
+            case ELB -> Stream.empty();
+        };
     }
 }

@@ -11,10 +11,15 @@ import io.github.rollcall.containers.internal.docker.HostPortRange;
 import io.github.rollcall.containers.internal.docker.ListedContainer;
 import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.containers.internal.rules.Publication;
+import io.github.rollcall.loadbalancer.Member;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,16 +57,39 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
                 publication.problems(),
                 state.isUp() ? hostPorts : Set.of(),
                 fixedPorts,
+                state.isUp() ? ownEndpoints(listed) : List.of(),
+                volumes(inspected),
                 Stream.concat(
                                 files(inspected, "config_files", "--file"),
                                 files(inspected, "environment_file", "--env-file"))
                         .toList());
     }
 
+    private static List<Member> ownEndpoints(ListedContainer listed) {
+        List<Member> endpoints = new ArrayList<>();
+        listed.networks().values().stream().flatMap(List::stream).forEach(address -> {
+            endpoints.add(new Member(address, null));
+            listed.exposed().forEach(port -> endpoints.add(new Member(address, port.number())));
+        });
+        return endpoints;
+    }
+
+    private static Map<String, String> volumes(JsonNode inspected) {
+        Map<String, String> volumes = new TreeMap<>();
+        for (JsonNode mount : inspected.path("Mounts")) {
+            if (mount.path("Type").asText().equals("volume")) {
+                volumes.put(
+                        mount.path("Destination").asText(), mount.path("Name").asText());
+            }
+        }
+        return volumes;
+    }
+
     private static Replica.State state(JsonNode state) {
         return switch (state.path("Status").asText()) {
             case "created" -> Replica.State.CREATED;
             case "exited", "dead", "removing" -> Replica.State.STOPPED;
+            case "paused" -> Replica.State.PAUSED;
             case "restarting" -> Replica.State.RESTARTING;
             case "running" ->
                 switch (state.at("/Health/Status").asText()) {

@@ -12,6 +12,9 @@ public interface ServiceHost {
     /** Returns the announced services that depend on this service. */
     List<String> announcedClients();
 
+    /** Returns the names of the running containers that share a replica's network namespace. */
+    List<String> sidecars(Replica replica);
+
     /** Returns the names of the containers that Compose would stop to reach this number of replicas. */
     List<String> wouldStop(int total);
 
