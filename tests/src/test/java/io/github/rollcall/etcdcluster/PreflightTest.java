@@ -72,8 +72,20 @@ class PreflightTest extends ClusterScene {
             List.of(Verdict.NEW, Verdict.REJOIN, Verdict.RESTART).forEach(this::check);
 
             variables.put("ETCD_ENABLE_LOG_ROTATION", "true");
+            check(Verdict.JOIN);
             assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("add ReadWritePaths=" + mount);
         }
+    }
+
+    @Test
+    void aMissingLogDirectoryPreventsAnAdditionOnlyInEtcdsOwnUnit() throws IOException {
+        install("etcd", "etcd Version: 3.5.16");
+        variables.put("ETCD_LOG_OUTPUTS", folder.resolve("logs/etcd.log").toString());
+        check(Verdict.JOIN);
+        assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("there is no directory");
+
+        variables.put("NOTIFY_SOCKET", folder.resolve("notify").toString());
+        refused(Verdict.JOIN, "there is no directory");
     }
 
     @Test

@@ -52,6 +52,7 @@ final class EtcdPaths {
         return rotatesLog(variables, version)
                 ? List.of()
                 : logFiles(variables)
+                        .filter(file -> !mayGetDirectoryLater(file, variables))
                         .flatMap(file -> unwritableLog(file).stream())
                         .toList();
     }
@@ -64,14 +65,27 @@ final class EtcdPaths {
                     .flatMap(file -> unwritableDirectory(parent(file), "its log").stream())
                     .toList();
         }
+        List<Finding> warnings = new ArrayList<>();
         if (version.isBefore(NEW_LOGGER)
                 && logFiles(variables).findAny().isPresent()
                 && !"zap".equals(variables.get("ETCD_LOGGER"))) {
-            return List.of(Finding.warning(
+            warnings.add(Finding.warning(
                     "ETCD_LOG_OUTPUTS names a file, so etcd " + version + " does not start with its default logger",
                     "set ETCD_LOGGER=zap, unless etcd has the flag --logger=zap"));
         }
-        return List.of();
+        logFiles(variables)
+                .filter(file -> mayGetDirectoryLater(file, variables))
+                .forEach(file -> unwritableLog(file).ifPresent(warnings::add));
+        return warnings;
+    }
+
+    /**
+     * If etcd has a separate unit or a container, its start can provide the directory, as {@code LogsDirectory=} does. A start of this
+     * tool never notifies systemd, so {@code NOTIFY_SOCKET} shows that it runs in etcd's own unit.
+     */
+    private static boolean mayGetDirectoryLater(Path file, Map<String, String> variables) {
+        return !Files.exists(parent(file))
+                && variables.getOrDefault("NOTIFY_SOCKET", "").isEmpty();
     }
 
     private static boolean rotatesLog(Map<String, String> variables, EtcdVersion version) {
