@@ -124,4 +124,11 @@ class SystemdUnitsTest {
                 .isNotEmpty()
                 .allMatch(line -> line.contains(" --directory /srv/"));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"elb-presence@", "lbmanager-announce@", "etcd-presence", "lbmanager"})
+    void aDaemonBesideAServiceHasNoStartLimit(String unit) throws IOException {
+        assertThat(UnitFile.shipped(unit + ".service").text())
+                .containsSubsequence("\n[Unit]\n", "\nStartLimitIntervalSec=0\n", "\n[Service]\n");
+    }
 }
