@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -344,6 +345,8 @@ class UnitMistakesTest implements Systemd {
         }
         // The launcher sets this variable.
         names.remove("ROLLCALL_LC_ALL");
+        // --check-unit sets this variable.
+        names.remove("ROLLCALL_CHECKED_UNIT");
         // Only the build of a bundle reads this variable.
         names.remove("ROLLCALL_BUNDLE_PARENT");
         // Only the units of elb-presence read this variable.
@@ -486,5 +489,51 @@ class UnitMistakesTest implements Systemd {
                     assertThat(row.finding().detail()).contains("app.service has Restart=" + policy, "app.socket");
                     assertThat(row.finding().remedy()).contains("Restart=always", "systemctl edit app.service");
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "active, success, announced, SERVING",
+        "active, success, absent (spot), NOT_SERVING",
+        "activating, success, '', NOT_SERVING",
+        "inactive, success, '', NOT_SERVING",
+        "activating, exit-code, '', FAILED",
+        "deactivating, exit-code, '', FAILED",
+        "failed, start-limit-hit, announced, FAILED"
+    })
+    void onlyAFailedUnitOrServiceIsAWarning(String state, String result, String status, UnitActivity activity) {
+        String unit = "lbmanager-announce@nginx.service";
+        installedDropIn = "[Service]|EnvironmentFile=";
+        for (String name : List.of(unit, "nginx.service")) {
+            shown.put(
+                    name, Map.of("LoadState", "loaded", "ActiveState", state, "Result", result, "StatusText", status));
+        }
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
+        List<String> arguments = new ArrayList<>();
+
+        Report report = UnitCheck.of(unit, tool, this, (command, errors) -> {
+            arguments.addAll(command);
+            return new UnitCheck.Output(0, output(command, ""));
+        });
+
+        assertThat(report.rows())
+                .filteredOn(row -> row.finding().result() == Finding.Result.WARNING)
+                .extracting(Report.Row::check)
+                .isEqualTo(activity == UnitActivity.FAILED ? List.of("unit state", "followed service") : List.of());
+        assertThat(report.exit()).isZero();
+        assertThat(arguments).contains("--setenv=ROLLCALL_CHECKED_UNIT=" + activity);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lbmanager import-v2, 0", "sh -c \"lbmanager -v status\", 0", "lbmanager run --onse, 64"})
+    void aSubcommandWithoutACheckIsNoUsageError(String line, int exit) {
+        installedDropIn = "[Service]|EnvironmentFile=|ExecStart=|ExecStart=" + line;
+        shown.put("lbmanager.service", Map.of("LoadState", "loaded"));
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
+
+        Report report =
+                UnitCheck.of("lbmanager.service", tool, this, (command, errors) -> new UnitCheck.Output(64, ""));
+
+        assertThat(report.exit()).isEqualTo(exit);
     }
 }

@@ -106,10 +106,14 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     }
 
     private Finding followed(String name) {
-        Map<String, String> shown = systemd.show(name, "LoadState,UnitFileState,TriggeredBy,WantedBy,RequiredBy");
+        Map<String, String> shown = systemd.show(
+                name, "LoadState,UnitFileState,TriggeredBy,WantedBy,RequiredBy," + UnitActivity.PROPERTIES);
         String state = shown.getOrDefault("LoadState", "unknown");
         return switch (state) {
-            case "loaded" -> socketActivation(name, shown).orElseGet(() -> Finding.ok(name + " exists"));
+            case "loaded" ->
+                failure(name, shown)
+                        .or(() -> socketActivation(name, shown))
+                        .orElseGet(() -> Finding.ok(name + " exists"));
             case "not-found" ->
                 Finding.failed(
                         ExitCode.CONFIG,
@@ -121,6 +125,17 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                         service.name() + " follows " + name + ", which is " + state,
                         "see systemctl status " + name);
         };
+    }
+
+    private static Optional<Finding> failure(String name, Map<String, String> shown) {
+        return UnitActivity.of(shown) == UnitActivity.FAILED
+                ? Optional.of(Finding.warning(
+                        name
+                                + " has failed, which takes this host out of service, even if the server runs outside systemd",
+                        "see systemctl status " + name
+                                + "; stop any server that was started without systemd, and run systemctl start "
+                                + name))
+                : Optional.empty();
     }
 
     /** Warns if only a request starts the followed service, because a host that is out of service gets no request. */

@@ -30,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
  * looks for mistakes that systemd accepts with at most a line in the journal.
  *
  * <ul>
+ *   <li>{@code unit state}: The last run of the unit has failed. Warning.
  *   <li>{@code unit sections}: A setting is outside its section, as in a drop-in without {@code [Service]}. Warning; the
  *       setting is not applied.
  *   <li>{@code settings file}: A line starts with {@code export}, is not an assignment, or has a quote that is not closed.
@@ -47,7 +48,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code timer}: The timer is disabled, stopped or masked. Warning.
  *   <li>{@code timer}: {@code systemd-analyze calendar} rejects an {@code OnCalendar=}, or the timer cannot be loaded. Failed.
  *   <li>{@code followed service}: A service in {@code BindsTo=} does not exist or is masked. Failed.
- *   <li>{@code followed service}: Only a socket starts that service. Warning.
+ *   <li>{@code followed service}: That service has failed, or only a socket starts it. Warning.
  *   <li>{@code restart policy}: A socket starts that service, and its {@code Restart=} is not {@code always}. Warning.
  * </ul>
  */
@@ -97,7 +98,8 @@ public final class UnitCheck {
 
     /** Checks the service that has this full name. */
     static Report of(String service, ToolDefaults tool, Systemd systemd, Runner runner) {
-        Map<String, String> shown = systemd.show(service, "Id,LoadState,User,Group,NeedDaemonReload,TimeoutStopUSec");
+        Map<String, String> shown = systemd.show(
+                service, "Id,LoadState,User,Group,NeedDaemonReload,TimeoutStopUSec," + UnitActivity.PROPERTIES);
         if (!"loaded".equals(shown.get("LoadState"))) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
@@ -124,12 +126,15 @@ public final class UnitCheck {
         }
         Finding files = files();
         List<Row> rows = new ArrayList<>(List.of(new Row("unit", files)));
+        if (UnitActivity.of(shown) == UnitActivity.FAILED) {
+            rows.add(new Row("unit state", failedRun()));
+        }
         unit.ignoredSettings().ifPresent(ignored -> rows.add(new Row("unit sections", ignored)));
         unit.values("EnvironmentFile").forEach(value -> settings(value).ifPresent(rows::add));
         RelatedUnits related = new RelatedUnits(systemd, unit);
         rows.addAll(related.rows());
         if (!files.isFailed()) {
-            commands.forEach(command -> rows.addAll(rowsOf(command)));
+            commands.forEach(command -> rows.addAll(rowsOf(command, defaults)));
             List<StopTimeCheck> daemons = daemons(defaults);
             stopLimit()
                     .flatMap(limit -> daemons.stream()
@@ -147,6 +152,16 @@ public final class UnitCheck {
             }
         }
         return new Report(rows);
+    }
+
+    /** The remedy does not start a oneshot, which would run a job or remove a member. */
+    private Finding failedRun() {
+        return Finding.warning(
+                "the last run of " + unit.name() + " has failed (" + shown.get("Result") + ")",
+                "see journalctl -u " + unit.name()
+                        + (unit.last("Type").equals("oneshot")
+                                ? ""
+                                : "; if the unit should run, correct the cause and start it"));
     }
 
     private Finding files() {
@@ -196,9 +211,13 @@ public final class UnitCheck {
         }
     }
 
-    private List<Row> rowsOf(List<String> command) {
+    private List<Row> rowsOf(List<String> command, ToolDefaults tool) {
         String copy = nameOfCopy();
         Output output = runInCopy(copy, command, Redirect.INHERIT);
+        // The installer refuses to restart a unit after exit code 64, so the added --check must not cause that code.
+        if (output.exit() == ExitCode.USAGE && lacksCheck(command, tool)) {
+            return List.of(new Row("command", Finding.notChecked("the unit runs a subcommand that has no --check")));
+        }
         return Report.parse(output.text())
                 .filter(report -> report.exit() == output.exit())
                 .map(Report::rows)
@@ -210,6 +229,12 @@ public final class UnitCheck {
                                         : ExitCode.CONFIG,
                                 "the unit's command exited with " + output.exit() + " before it could run the checks",
                                 "see the message on stderr, or journalctl -u " + copy))));
+    }
+
+    private static boolean lacksCheck(List<String> command, ToolDefaults tool) {
+        return command.stream()
+                .flatMap(script -> Stream.of(script.split("\\s+")))
+                .anyMatch(word -> tool.isSubcommandWithout(word, "--check"));
     }
 
     /** systemd and the unit's shell expand the variables, so that the check sees the same values as the tool. */
@@ -250,6 +275,7 @@ public final class UnitCheck {
                 "--unit=" + copy,
                 "--description=Check of " + unit.name()));
         UnitCopy.properties(unit, shown).forEach(property -> line.add("--property=" + property));
+        line.add("--setenv=" + UnitActivity.of(shown).assignment());
         line.add("--");
         line.addAll(command);
         return runner.run(line, errors);

@@ -29,4 +29,10 @@ public final class ToolDefaults {
     public Optional<String> ifEmpty(String option) {
         return UnitDefault.of(command, option);
     }
+
+    /** Returns true if the word names a subcommand that does not have this option. */
+    public boolean isSubcommandWithout(String word, String option) {
+        var subcommand = command.subcommands().get(word);
+        return subcommand != null && subcommand.getCommandSpec().findOption(option) == null;
+    }
 }
