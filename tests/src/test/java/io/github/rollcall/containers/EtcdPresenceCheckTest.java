@@ -201,4 +201,25 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
                 .anyMatch(row ->
                         row.check().endsWith("api protocol") && row.detail().contains("TCP_QUIC"));
     }
+
+    @Test
+    void anotherEtcdThanThatOfTheRunningUnitIsAWarning() {
+        String key = "alb/us-east-1/" + own + "/multiple";
+        labelled(web, "rollcall.announce=" + key);
+        labelled(db, "rollcall.announce=" + key);
+        docker().docker("pause", db);
+        String[] options = {"--announce", "--dns", own + ".example.com"};
+        closed(etcdPresence("--all", "--label", own).args(options).on(metadata).start());
+        awaitKeys(keys(web, "80"));
+        String other = closed(EtcdServer.start()).url().toString();
+        InProcess check = check(options).env("ROLLCALL_CHECKED_UNIT", "SERVING");
+
+        CheckReport same = CheckReport.of(check.run());
+        CheckReport moved = CheckReport.of(check.env("ETCDCTL_ENDPOINTS", other).run());
+
+        assertThat(same.row("current keys").result()).as("%s", same).isEqualTo("ok");
+        assertThat(moved.row("current keys").result()).isEqualTo("warning");
+        assertThat(moved.row("current keys").detail()).contains(key + "/i-1:" + published(web, "80"));
+        assertThat(moved.exit()).isZero();
+    }
 }

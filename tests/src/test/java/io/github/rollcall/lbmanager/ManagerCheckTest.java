@@ -319,4 +319,23 @@ class ManagerCheckTest {
             similar.forEach(path -> assertThat(daemon.err()).contains("below " + path + " are ignored"));
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "multiple/i-1, elb/us-east-1/web/multiple/i-1, ok",
+        "multiple/i-1, elb/us-east-1/web/multiple/i-2, warning",
+        "multiple/i-1, elb/us-east-1/web/single/i-2, ok",
+        "single/i-1, elb/us-east-1/web/single/i-2, ok",
+        "single/i-1, elb/us-east-1/web/multiple/i-2, ok",
+        "single/i-1, elb/us-east-1/web2/single/i-1, warning"
+    })
+    void theKeyOfARunningUnitMustExistUnlessItIsSuperseded(String own, String existing, String result) {
+        put(existing);
+
+        CheckReport report = CheckReport.of(check("announce", WEB + "/" + own)
+                .env("ROLLCALL_CHECKED_UNIT", "SERVING")
+                .run());
+
+        assertThat(report.row("current keys").result()).as("%s", report).isEqualTo(result);
+    }
 }

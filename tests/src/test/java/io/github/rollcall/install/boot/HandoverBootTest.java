@@ -2,13 +2,16 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.EtcdWatcher;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Tier;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the handover of keys with the announcer's unit. {@code ContainerEventsBootTest} has etcd-presence and traffic. */
@@ -22,7 +25,6 @@ class HandoverBootTest extends BootScene {
     private static final String DROP_IN =
             """
             [Unit]
-            StartLimitIntervalSec=0
             OnFailure=alert.service
             Wants=backend.service
             After=backend.service
@@ -57,6 +59,30 @@ class HandoverBootTest extends BootScene {
         aStopDuringTheHandoverWaitsForTheLease();
         afterAFailedStartTheServiceOutlivesTheOldKey();
         aNoticeDuringTheHandoverWithdrawsTheKey();
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void theKeyReturnsAfterQuickRestartsAndTheCheckComparesIt() throws IOException {
+        boot();
+
+        guest.sh("systemctl stop app; for i in $(seq 10); do systemctl restart app; sleep 0.2; done");
+
+        assertThat(journal()).doesNotContain("start-limit-hit");
+        guest.awaitActive(UNIT);
+        assertThat(etcd.all(KEYS)).hasSize(1);
+        assertThat(checkUnit().row("current keys").result()).isEqualTo("ok");
+
+        guest.sh("echo ETCDCTL_ENDPOINTS="
+                + vpc.expose(closedAfterwards(EtcdServer.start()).url()) + " >> /etc/default/lbmanager-announce-app");
+        assertThat(checkUnit().row("current keys").result()).isEqualTo("warning");
+
+        guest.sh("systemctl stop " + UNIT);
+        assertThat(checkUnit().checks()).extracting(CheckReport.Row::check).doesNotContain("current keys");
+    }
+
+    private CheckReport checkUnit() {
+        return CheckReport.of(guest.run("lbmanager --json --check-unit " + UNIT));
     }
 
     /** A shell stands in for a JVM in which the tool has not yet installed its signal handlers. */
@@ -157,7 +183,9 @@ class HandoverBootTest extends BootScene {
         provideCommands(guest, Map.of("lbmanager", "LbManager"));
         provideUnits(guest);
         guest.env("AWS_METADATA_SERVICE_TIMEOUT", "20")
-                .write("/etc/systemd/system/app.service", "[Service]\nExecStart=sleep infinity\nRestart=always\n")
+                .write(
+                        "/etc/systemd/system/app.service",
+                        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=sleep infinity\nRestart=always\n")
                 .write("/etc/systemd/system/backend.service", "[Service]\nExecStart=sleep infinity\n")
                 .write("/etc/systemd/system/lbmanager.service", "[Service]\nType=oneshot\nExecStart=sleep infinity\n")
                 .write("/etc/systemd/system/alert.service", "[Service]\nExecStart=touch /run/failed\n")

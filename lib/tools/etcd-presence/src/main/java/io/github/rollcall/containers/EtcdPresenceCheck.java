@@ -31,10 +31,13 @@ import io.github.rollcall.lifecycle.Reason;
 import io.github.rollcall.lifecycle.internal.HookChecks;
 import io.github.rollcall.lifecycle.internal.NoticeChecks;
 import io.github.rollcall.loadbalancer.internal.DrainLimits;
+import io.github.rollcall.membership.internal.CurrentKeysCheck;
+import io.github.rollcall.membership.internal.CurrentKeysCheck.Expected;
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs {@code etcd-presence --check}. It changes no container, key or load balancer. */
@@ -221,6 +224,19 @@ public final class EtcdPresenceCheck {
             PrefixChecks.journal(list, etcd, host);
             PrefixChecks.announcements(list, etcd, publications);
         }
+        new CurrentKeysCheck(options.variables()).addTo(list, etcd, publications.map(all -> all.stream()
+                .filter(Publication::isActive)
+                .flatMap(this::keysOf)
+                .toList()));
+    }
+
+    private Stream<Expected> keysOf(Publication publication) {
+        return Stream.concat(
+                publication.announcements().stream()
+                        .map(one -> Expected.member(one.path(), one.member().toString())),
+                Stream.of(publication.dns().keys(), publication.portKeys(options.root()))
+                        .flatMap(keys -> keys.keySet().stream())
+                        .map(Expected::plain));
     }
 
     private void checkNotices(Checklist list) {

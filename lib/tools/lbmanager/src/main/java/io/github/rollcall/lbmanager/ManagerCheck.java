@@ -13,6 +13,7 @@ import io.github.rollcall.lbmanager.internal.keys.KeyIndex;
 import io.github.rollcall.lifecycle.HookOptions;
 import io.github.rollcall.lifecycle.LeaveOptions;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.CurrentKeysCheck;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
@@ -108,7 +109,8 @@ public final class ManagerCheck {
                         waits,
                         hooks.hasLaunchHook() ? AnnounceWaits.LaunchHook.WAITING : AnnounceWaits.LaunchHook.NONE),
                 leave,
-                hooks);
+                hooks,
+                new CurrentKeysCheck(waits.variables()));
         return Checklist.run(
                 options,
                 list -> check.addTo(list, keys.etcdOptions(), path, ManagerStateStore.key(path, "cluster"), key));

@@ -26,11 +26,15 @@ import io.github.rollcall.loadbalancer.internal.DrainLimits;
 import io.github.rollcall.loadbalancer.internal.TargetCheck;
 import io.github.rollcall.loadbalancer.internal.TargetChecks;
 import io.github.rollcall.membership.BalancerKey;
+import io.github.rollcall.membership.ConfigPath;
 import io.github.rollcall.membership.MemberKey;
+import io.github.rollcall.membership.internal.CurrentKeysCheck;
+import io.github.rollcall.membership.internal.CurrentKeysCheck.Expected;
 import io.github.rollcall.membership.internal.Propagation;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +50,7 @@ public final class AnnounceCheck {
     private final AnnounceWaits waits;
     private final LeaveOptions leave;
     private final HookOptions hooks;
+    private final CurrentKeysCheck currentKeys;
 
     public AnnounceCheck(
             AwsClients aws,
@@ -53,13 +58,15 @@ public final class AnnounceCheck {
             IdentityOptions identity,
             AnnounceWaits waits,
             LeaveOptions leave,
-            HookOptions hooks) {
+            HookOptions hooks,
+            CurrentKeysCheck currentKeys) {
         this.aws = aws;
         this.apis = apis;
         this.identity = identity;
         this.waits = waits;
         this.leave = leave;
         this.hooks = hooks;
+        this.currentKeys = currentKeys;
     }
 
     /**
@@ -89,6 +96,7 @@ public final class AnnounceCheck {
         Fact<EtcdConnection> etcd = EtcdChecks.cluster(list, options);
         list.group("etcd write", text, (group, whole) -> EtcdChecks.writeUnobserved(group, etcd, path + "/" + whole));
         list.add("lbmanager", etcd, connection -> manager(connection, path, clusterRecord));
+        currentKeys.addTo(list, etcd, text.map(whole -> List.of(Expected.member(ConfigPath.of(path), whole))));
 
         LoadBalancerId id = LoadBalancerId.of(key.balancer());
         if (needsAws()) {
