@@ -2,6 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -32,7 +33,7 @@ class InstallerScriptTest {
     void publishTheScript() throws IOException {
         publish();
         bin = Files.createDirectory(folder.resolve("bin"));
-        for (String harmless : List.of("sed", "grep", "uname", "date", "cat", "cp")) {
+        for (String harmless : List.of("sed", "grep", "uname", "date", "cat", "cp", "mktemp", "rm", "timeout")) {
             Path program = Path.of("/usr/bin", harmless);
             Files.createSymbolicLink(
                     bin.resolve(harmless), Files.exists(program) ? program : Path.of("/bin", harmless));
@@ -164,5 +165,60 @@ class InstallerScriptTest {
                 .doesNotContain("tool-0.9");
         assertThat(folder.resolve("sha256/" + firstBundle)).hasContent("first");
         assertThat(folder.resolve("sha256/" + second)).content().doesNotContain(firstBundle);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+            # unit,                 state,      tool,             its check,            exit code
+            etcd-presence,          active,     etcd-presence,    echo report; exit 64, 64
+            elb-presence@app,       activating, elb-presence,     echo report; exit 64, 64
+            server-with-presence,   active,     elb-presence,     echo report; exit 64, 64
+            lbmanager,              active,     lbmanager,        echo report; exit 64, 64
+            lbmanager-announce@app, active,     lbmanager,        echo report; exit 64, 64
+            etcd-watch,             active,     etcd-aws-cluster, echo report; exit 64, 64
+            etcd-in-group,          active,     etcd-aws-cluster, echo report; exit 64, 0
+            lbmanager,              inactive,   lbmanager,        echo report; exit 64, 0
+            lbmanager,              failed,     lbmanager,        echo report; exit 64, 0
+            lbmanager-import,       active,     lbmanager,        echo report; exit 64, 0
+            lbmanager,              active,     etcd-presence,    echo report; exit 64, 0
+            lbmanager,              active,     lbmanager,        exit 64,              0
+            lbmanager,              active,     lbmanager,        echo report,          0
+            lbmanager,              active,     lbmanager,        echo report; exit 69, 0
+            lbmanager,              active,     lbmanager,        echo report; exit 77, 0
+            lbmanager,              active,     lbmanager,        echo report; exit 78, 0
+            lbmanager,              active,     lbmanager,        exit 124,             0
+            """)
+    void onlyAUsageErrorOfARunningDaemonPreventsAllRestarts(
+            String unit, String state, String tool, String check, int exit) throws IOException {
+        provideTool(tool, state, "echo 'the mistake' >&2; " + check);
+
+        Run run = run(installer("--start app --start " + unit), exit);
+
+        assertThat(run.err().contains("the mistake")).isEqualTo(exit != 0);
+        assertThat(Files.readString(folder.resolve("log")).contains("start --no-block"))
+                .isEqualTo(exit == 0);
+    }
+
+    /** The installer and the Ansible role depend on the wording of this message. */
+    @Test
+    void anUnknownOptionPreventsTheRestartOfEtcd() throws IOException {
+        Files.writeString(
+                folder.resolve("message"),
+                InProcess.script("EtcdAwsCluster")
+                        .args("--restor", "latest")
+                        .run()
+                        .err());
+        provideTool("etcd-aws-cluster", "active", "cat message >&2; echo report; exit 64");
+
+        assertThat(run(installer("--start etcd-in-group"), 64).err()).contains("--restor");
+    }
+
+    private void provideTool(String tool, String stateOfUnits, String check) throws IOException {
+        Path script = folder.resolve("install.sh");
+        Files.writeString(script, Files.readString(script).replace("/usr/local/bin/", "bin/"));
+        record(tool, "# Rollcall command\n" + check);
+        record("systemctl", "case $1/$4 in is-active/) echo " + stateOfUnits + " ;; show/Id) echo $5.service ;; esac");
     }
 }

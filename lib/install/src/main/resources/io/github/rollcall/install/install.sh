@@ -19,7 +19,7 @@ Usage: sh install.sh [OPTION]... [TOOL]...
 Installs each TOOL in /opt, with its command, manual page, bash completion, systemd units and exclusion from needrestart.
 
   --package NAME  Also install a system package. The names cron, docker, etcd and jdk work on every supported system.
-  --start UNIT    Enable and start a unit. A unit that is already running is restarted.
+  --start UNIT    Enable and start a unit. A unit that is already running is restarted, unless its settings are invalid.
   --url URL       The address of the publication (default: $url).
 
 A failed download is retried for ROLLCALL_RETRY_SECONDS (default: 300).
@@ -177,6 +177,34 @@ require_settings() {
   done
 }
 
+# Prints the tool of a daemon's unit. It fails for any other unit.
+tool_of() {
+  case $1 in
+    elb-presence@*.service | server-with-presence.service) echo elb-presence ;;
+    lbmanager.service | lbmanager-announce@*.service) echo lbmanager ;;
+    etcd-presence.service) echo etcd-presence ;;
+    etcd-in-group.service | etcd-watch.service) echo etcd-aws-cluster ;;
+    *) return 1 ;;
+  esac
+}
+
+# Succeeds if a restart would leave a unit of Rollcall down, and then prints the mistake. Any other result of the check may be
+# temporary. The Ansible role has the same rule.
+has_usage_error() (
+  service=$(systemctl show --value -p Id "$1")
+  checker=/usr/local/bin/$(tool_of "$service") && grep -qs 'Rollcall command' "$checker" || exit
+  # After a timeout, the check's transient unit would keep a pipe open.
+  errors=$(mktemp) || exit
+  trap 'rm -f "$errors"' EXIT
+  # A usage error needs no response from AWS or etcd, so a repair does not wait for a slow check.
+  report=$(timeout 30 "$checker" --check-unit "$service" 2>"$errors" </dev/null)
+  # A version before 0.5.0 does not know --check-unit, and prints no report.
+  [ $? = 64 ] && [ -n "$report" ] || exit
+  # A member that has its data starts despite some invalid values, such as those for backups.
+  [ "$service" != etcd-in-group.service ] || grep -q 'Unknown option' "$errors" || exit
+  printf '%s\n' "$report" | cat - "$errors" >&2
+)
+
 # shellcheck disable=SC2086 # Each list has several names.
 start_units() {
   for unit; do require_settings "$unit"; done
@@ -185,6 +213,11 @@ start_units() {
   running=
   for unit; do
     case $(systemctl is-active "$unit") in active | activating) running="$running $unit" ;; esac
+  done
+  # All checks come first, because the restart of a service also restarts the unit that follows it.
+  for unit in $running; do
+    ! has_usage_error "$unit" ||
+      fail 64 "$unit would not start again, so no unit was started or restarted; correct the setting above before its next restart, and run the installer again"
   done
   # Nothing waits for the units, because some become ready only when other instances have started.
   [ -z "$running" ] || systemctl restart --no-block $running || fail 78 "cannot restart$running; see the messages above"
