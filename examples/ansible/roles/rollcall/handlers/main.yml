@@ -12,3 +12,11 @@
     - rollcall_restart and rollcall_unit | length > 0
     # A unit that this play has started already runs the new version.
     - rollcall_before.status.ActiveState not in ['inactive', 'failed']
+
+# A later task or the restart may have repaired the unit.
+- name: Require that the unit has not failed
+  ansible.builtin.script: "watch-start.sh {{ rollcall_suspect.key | quote }} {{ rollcall_suspect.value }}"
+  loop: "{{ rollcall_suspects | default({}) | dict2items }}"
+  loop_control:
+    loop_var: rollcall_suspect
+  changed_when: false

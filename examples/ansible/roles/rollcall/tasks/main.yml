@@ -12,11 +12,38 @@
     dest: /opt
     remote_src: true
 
+- name: Remember what check.yml restores after a usage error
+  when: rollcall_unit | length > 0
+  block:
+    - name: Look for the old command
+      ansible.builtin.stat:
+        path: "/usr/local/bin/{{ rollcall_tool }}"
+      register: rollcall_old_command
+
+    - name: Look for the old options
+      ansible.builtin.stat:
+        path: "/etc/default/{{ rollcall_options_file }}"
+      register: rollcall_options_found
+
+    - name: Read the old options
+      ansible.builtin.slurp:
+        src: "/etc/default/{{ rollcall_options_file }}"
+      register: rollcall_old_options
+      failed_when: false
+      no_log: true
+
+    - name: Read the old unit
+      ansible.builtin.slurp:
+        src: "/etc/systemd/system/{{ rollcall_unit | regex_replace('@.*', '@') }}.service"
+      register: rollcall_old_unit
+      failed_when: false
+
 - name: Put the command on the PATH
   ansible.builtin.file:
     src: "{{ rollcall_home }}/bin/{{ rollcall_tool }}"
     dest: "/usr/local/bin/{{ rollcall_tool }}"
     state: link
+  register: rollcall_new_command
   notify: Restart the unit
 
 # The loops do not use "item", because a playbook can include this role in a loop of its own.
@@ -62,6 +89,7 @@
     content: "{{ rollcall_options }}"
     dest: "/etc/default/{{ rollcall_options_file }}"
     mode: "0600"
+  register: rollcall_new_options
   when: rollcall_options | length > 0
   notify: Restart the unit
 
@@ -71,8 +99,27 @@
     dest: /etc/systemd/system/
     remote_src: true
     mode: "0644"
+  register: rollcall_new_unit
   when: rollcall_unit | length > 0
   notify: Restart the unit
+
+- name: Check a change before it takes effect
+  when:
+    - rollcall_unit | length > 0 and not ansible_check_mode
+    - rollcall_new_command.changed | default(false) or rollcall_new_options.changed | default(false) or rollcall_new_unit.changed | default(false)
+  block:
+    - name: Find out whether the unit is running
+      ansible.builtin.command: "systemctl is-active {{ rollcall_unit | quote }}"
+      register: rollcall_state
+      changed_when: false
+      failed_when: false
+
+    # A first installation has nothing to keep, and later tasks may complete its settings.
+    - name: Protect a running unit, or the old options of a stopped unit
+      ansible.builtin.import_tasks: check.yml
+      when: >-
+        rollcall_state.stdout in ['active', 'activating']
+        or (rollcall_new_options.changed | default(false) and rollcall_old_options.content is defined)
 
 - name: Copy the timer, unless the host has one
   ansible.builtin.copy:
@@ -122,3 +169,27 @@
     # The first members of an etcd cluster wait for each other.
     no_block: true
   when: rollcall_unit | length > 0
+
+# Otherwise each run of the play would pass a failed host, and take the next host out.
+- name: Find out whether the start fails
+  when:
+    - rollcall_unit | length > 0 and not ansible_check_mode
+    - rollcall_before.status.ActiveState != 'active'
+  vars:
+    rollcall_history: "{{ 'started' if rollcall_before.status.ActiveState in ['inactive', 'failed'] else 'retrying' }}"
+  block:
+    - name: Watch the start
+      ansible.builtin.script: "watch-start.sh {{ rollcall_unit | quote }} {{ rollcall_history }}"
+      when: rollcall_history == 'started'
+      register: rollcall_start
+      changed_when: false
+      failed_when: false
+
+    - name: Check a failed unit again at the end of the play
+      ansible.builtin.set_fact:
+        rollcall_suspects: "{{ rollcall_suspects | default({}) | combine({rollcall_unit: rollcall_history}) }}"
+      when: >-
+        (rollcall_start.rc != 0 if rollcall_history == 'started'
+        else rollcall_before.status.NRestarts | default(0) | int > 0 or rollcall_before.status.Result != 'success')
+      changed_when: true
+      notify: Require that the unit has not failed

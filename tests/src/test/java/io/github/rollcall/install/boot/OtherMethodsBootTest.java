@@ -20,6 +20,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
 @Order(1)
 class OtherMethodsBootTest extends WebScene {
     private static final String INSTALL_NGINX = "apt-get update; apt-get install -y nginx";
+    private static final String SETTINGS = "/etc/default/elb-presence-nginx";
 
     /** Provides this machine's JDK, JBang and Maven repository in place of their downloads. */
     private String withJbangFromHere(String recipe) throws Exception {
@@ -163,6 +164,84 @@ class OtherMethodsBootTest extends WebScene {
         assertThat(mainPid("nginx")).isNotEqualTo(server);
 
         assertTheDeploymentTakesTheHostOutFirst(play.replace("site.yml", "deploy.yml"));
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aWrongSettingStopsThePlayAndTheInstaller() throws Exception {
+        String play = bootForAnsible("elb-presence");
+        guest.sh(INSTALL_NGINX + "; " + play + "; curl -fsS -o /run/install.sh " + url + "/install.sh");
+        awaitInService();
+
+        aRefusedPlayChangesNothing(play);
+        theInstallerRefusesOnlyAUsageError();
+        aPlayFailsUntilTheUnitIsRepaired(play);
+
+        guest.run(
+                "systemctl stop nginx; systemd-run --unit by-hand nginx -g 'daemon off;'; until curl -s 127.0.0.1; do sleep 1; done;"
+                        + " systemctl start nginx");
+        assertThat(guest.run("elb-presence --check-unit " + UNIT).out())
+                .containsPattern("followed service +warning +nginx.service has failed");
+        guest.sh("systemctl stop by-hand; systemctl start nginx");
+        awaitInService();
+    }
+
+    private void aRefusedPlayChangesNothing(String play) {
+        // The command and the unit look like those of another version.
+        guest.sh("ln -s /opt/elb-presence-" + ToolRunner.version()
+                + " /opt/old; ln -sf /opt/old/bin/elb-presence /usr/local/bin;"
+                + " echo '# {{ old }}' >> /etc/systemd/system/elb-presence@.service; systemctl daemon-reload");
+        String state = "readlink /usr/local/bin/elb-presence; cat " + SETTINGS + "; systemctl cat " + UNIT
+                + "; systemctl show -p MainPID,NeedDaemonReload " + UNIT;
+        String before = guest.sh(state);
+        String wrong =
+                play + " -e '{\"rollcall_options\": \"ELB_NAME=" + balancer + "\\nROLLCALL_DRAIN_TIMEOUT=60x\"}'";
+
+        assertFails(wrong, 2, "keeps its old settings", "60x");
+        guest.sh(wrong + " --check -e '{\"rollcall_restart\": false}'");
+
+        assertThat(guest.sh(state)).isEqualTo(before);
+        assertThat(deregistrations()).isZero();
+    }
+
+    private void theInstallerRefusesOnlyAUsageError() {
+        String install = "sh /run/install.sh --start nginx --start " + UNIT;
+        String tool = mainPid(UNIT);
+        guest.sh("printf '\\nOPTIONS=--take-truns\\n' >> " + SETTINGS);
+
+        assertFails(install, 64, "--take-truns", "no unit was started or restarted");
+        assertThat(mainPid(UNIT)).isEqualTo(tool);
+        assertThat(deregistrations()).isZero();
+
+        // AWS is unreachable for the check and for the next process.
+        guest.sh("sed -i 's|^OPTIONS=.*|AWS_ENDPOINT_URL=http://127.0.0.1:1|' " + SETTINGS + "; " + install);
+        guest.eventually("the unit has restarted", () -> !mainPid(UNIT).matches("0|" + tool));
+    }
+
+    private void aPlayFailsUntilTheUnitIsRepaired(String play) {
+        String unchanged = play + " -e rollcall_options= --start-at-task 'Enable the unit'";
+        // A unit that waits for AWS has not failed.
+        guest.sh(unchanged);
+
+        guest.sh("printf 'ELB_NAME=missing\\nOPTIONS=--startup-patience 0s\\n' > " + SETTINGS
+                + "; systemctl kill --signal KILL " + UNIT);
+        assertFails(unchanged, 2, UNIT + " has failed");
+
+        guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=60x >> " + SETTINGS);
+        guest.eventually(
+                "systemd has given up",
+                () -> guest.run("systemctl is-failed " + UNIT).exit() == 0);
+        assertFails(unchanged, 2, UNIT + " has failed");
+        assertFails("elb-presence --check-unit " + UNIT, 64, "unit state");
+
+        guest.sh(play);
+        awaitInService();
+    }
+
+    private void assertFails(String command, int exit, String... messages) {
+        ToolRunner.Run run = guest.run(command);
+        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
+        assertThat(run.out() + run.err()).contains(messages);
     }
 
     private void assertTheDeploymentTakesTheHostOutFirst(String play) {
