@@ -126,7 +126,7 @@ class SystemdUnitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"elb-presence@", "lbmanager-announce@", "etcd-presence", "lbmanager"})
+    @ValueSource(strings = {"elb-presence@", "lbmanager-announce@", "etcd-presence", "lbmanager", "etcd-watch"})
     void aDaemonBesideAServiceHasNoStartLimit(String unit) throws IOException {
         assertThat(UnitFile.shipped(unit + ".service").text())
                 .containsSubsequence("\n[Unit]\n", "\nStartLimitIntervalSec=0\n", "\n[Service]\n");
