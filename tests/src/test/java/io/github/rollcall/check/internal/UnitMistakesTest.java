@@ -536,4 +536,30 @@ class UnitMistakesTest implements Systemd {
 
         assertThat(report.exit()).isEqualTo(exit);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ExecStartPre=-lbmanager --rejected, 0",
+        "ExecStartPre=lbmanager --rejected, 64",
+        "ExecStart=|ExecStart=-lbmanager --rejected, 64",
+        "ExecStartPre=-lbmanager --rejected|ExecStart=|ExecStart=lbmanager --rejected, 64",
+        "EnvironmentFile=-/run/rollcall-missing/env|ExecStart=|ExecStart=lbmanager --rejected, 78",
+        "EnvironmentFile=-/run/rollcall-missing/env, 0",
+        "EnvironmentFile=-/etc/rollcall-missing/env|ExecStart=|ExecStart=lbmanager --rejected, 64"
+    })
+    void aUsageErrorMeansThatTheUnitCannotStart(String settings, int exit) {
+        installedDropIn = "[Service]|EnvironmentFile=|" + settings;
+        shown.put("lbmanager.service", Map.of("LoadState", "loaded"));
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("lbmanager")).getCommandSpec());
+
+        Report report = UnitCheck.of(
+                "lbmanager.service",
+                tool,
+                this,
+                (command, errors) -> command.contains("--rejected")
+                        ? new UnitCheck.Output(64, "")
+                        : new UnitCheck.Output(0, output(command, "")));
+
+        assertThat(report.exit()).isEqualTo(exit);
+    }
 }

@@ -57,6 +57,9 @@ public final class UnitCheck {
     /** The exit code and the standard output of a command. */
     record Output(int exit, String text) {}
 
+    /** The check of one command of the unit. An optional command can fail without preventing the start. */
+    private record Command(List<String> words, boolean isOptional) {}
+
     /** Runs {@code systemd-run} or {@code systemd-analyze}, and waits for it. */
     interface Runner {
         Output run(List<String> command, Redirect errors);
@@ -113,9 +116,10 @@ public final class UnitCheck {
 
     private Report check(ToolDefaults defaults) {
         String tool = defaults.name();
-        List<List<String>> commands = Stream.of("ExecStartPre", "ExecStart")
-                .flatMap(key -> unit.values(key).stream())
-                .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream())
+        List<Command> commands = Stream.of("ExecStartPre", "ExecStart")
+                .flatMap(key -> unit.values(key).stream()
+                        .flatMap(line -> UnitCommand.withCheck(unit, line, tool).stream()
+                                .map(words -> new Command(words, key.equals("ExecStartPre") && line.startsWith("-")))))
                 .toList();
         if (commands.isEmpty()) {
             throw RollcallException.withRemedy(
@@ -211,12 +215,13 @@ public final class UnitCheck {
         }
     }
 
-    private List<Row> rowsOf(List<String> command, ToolDefaults tool) {
+    private List<Row> rowsOf(Command command, ToolDefaults tool) {
         String copy = nameOfCopy();
-        Output output = runInCopy(copy, command, Redirect.INHERIT);
-        // The installer refuses to restart a unit after exit code 64, so the added --check must not cause that code.
-        if (output.exit() == ExitCode.USAGE && lacksCheck(command, tool)) {
-            return List.of(new Row("command", Finding.notChecked("the unit runs a subcommand that has no --check")));
+        Output output = runInCopy(copy, command.words(), Redirect.INHERIT);
+        Optional<Finding> explained =
+                output.exit() == ExitCode.USAGE ? explainUsageError(command, tool) : Optional.empty();
+        if (explained.isPresent()) {
+            return List.of(new Row("command", explained.get()));
         }
         return Report.parse(output.text())
                 .filter(report -> report.exit() == output.exit())
@@ -229,6 +234,27 @@ public final class UnitCheck {
                                         : ExitCode.CONFIG,
                                 "the unit's command exited with " + output.exit() + " before it could run the checks",
                                 "see the message on stderr, or journalctl -u " + copy))));
+    }
+
+    /** Returns a finding if the unit may start despite a usage error, because exit code 64 stops the installer. */
+    private Optional<Finding> explainUsageError(Command command, ToolDefaults tool) {
+        if (lacksCheck(command.words(), tool)) {
+            return Optional.of(Finding.notChecked("the unit runs a subcommand that has no --check"));
+        }
+        if (command.isOptional()) {
+            return Optional.of(Finding.warning(
+                    "the check of an optional ExecStartPre= command reported a usage error",
+                    "see the message on stderr"));
+        }
+        return unit.values("EnvironmentFile").stream()
+                .map(value -> unit.expand(value).replaceFirst("^-", ""))
+                .filter(file -> file.matches("(/var)?/run/[^*?\\[]*") && Files.notExists(Path.of(file)))
+                .findFirst()
+                .map(
+                        file -> Finding.failed(
+                                ExitCode.CONFIG,
+                                "the unit's command reported a usage error, and " + file + " does not exist",
+                                "see the message on stderr; if the unit creates that file, repeat the check while the unit runs"));
     }
 
     private static boolean lacksCheck(List<String> command, ToolDefaults tool) {
