@@ -1,6 +1,10 @@
 ---
 # A unit with a usage error stays down after a restart. Any other result of the check may be temporary, and does not stop the play.
 # install.sh has the same rule.
+- name: Load new drop-ins, so that the check sees them
+  ansible.builtin.systemd:
+    daemon_reload: true
+
 - name: Check the new settings
   # A usage error needs no response from AWS or etcd, so the play does not wait for a slow check.
   ansible.builtin.command:
