@@ -186,6 +186,24 @@ class OtherMethodsBootTest extends WebScene {
         awaitInService();
     }
 
+    @Test
+    @Tag(Tier.LONG)
+    void thePlayAcceptsOptionsThatAreCompletedElsewhere() throws Exception {
+        String play = bootForAnsible("elb-presence");
+        // An image build does not know the load balancer yet.
+        guest.sh(INSTALL_NGINX + "; " + play + " -e rollcall_options=LEAVE_ON=none");
+        guest.eventually(
+                "the unit has failed",
+                () -> guest.run("systemctl is-failed " + UNIT).exit() == 0);
+
+        // An earlier task writes a drop-in, and leaves the reload to the role.
+        guest.sh("cd /etc/systemd/system; mkdir elb-presence@.service.d; printf '[Service]\\nEnvironment=ELB_NAME="
+                + balancer + "\\n' > elb-presence@.service.d/name.conf");
+        guest.sh(play + " -e rollcall_options=LEAVE_ON=spot");
+
+        awaitInService();
+    }
+
     private void aRefusedPlayChangesNothing(String play) {
         // The command and the unit look like those of another version.
         guest.sh("ln -s /opt/elb-presence-" + ToolRunner.version()
