@@ -1,4 +1,8 @@
 ---
+# The check is a handler, because tasks after the role can complete the settings.
+- name: Check the changes
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/check.yml"
+
 # Waits until the unit is ready, which is when an instance is in service, and only then goes on to the next host.
 - name: Restart the unit
   ansible.builtin.systemd:

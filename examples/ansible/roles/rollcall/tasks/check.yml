@@ -1,6 +1,6 @@
 ---
 # A unit with a usage error stays down after a restart. Any other result of the check may be temporary, and does not stop the play.
-# install.sh has the same rule.
+# install.sh has the same rule. The loops do not log their items, which contain the old options.
 - name: Load new drop-ins, so that the check sees them
   ansible.builtin.systemd:
     daemon_reload: true
@@ -8,48 +8,66 @@
 - name: Check the new settings
   # A usage error needs no response from AWS or etcd, so the play does not wait for a slow check.
   ansible.builtin.command:
-    argv: [timeout, "30", "{{ rollcall_home }}/bin/{{ rollcall_tool }}", --check-unit, "{{ rollcall_unit }}"]
-  register: rollcall_check
+    argv: [timeout, "30", "{{ item.command }}", --check-unit, "{{ item.unit }}"]
+  loop: "{{ rollcall_changes }}"
+  register: rollcall_checks
   changed_when: false
-  failed_when: false
+  failed_when:
+    - rollcall_checks.rc == 64
+    # A version before 0.5.0 does not know --check-unit, and prints no report.
+    - rollcall_checks.stdout | length > 0
+    # A member that has its data starts despite some invalid values, such as those for backups.
+    - item.unit != 'etcd-in-group' or 'Unknown option' in rollcall_checks.stderr
+  ignore_errors: true
+  no_log: true
+
+- name: Forget the checked changes
+  ansible.builtin.set_fact:
+    rollcall_changes: []
 
 - name: Refuse a usage error
-  when:
-    - rollcall_check.rc == 64
-    # A version before 0.5.0 does not know --check-unit, and prints no report.
-    - rollcall_check.stdout | length > 0
-    # A member that has its data starts despite some invalid values, such as those for backups.
-    - rollcall_unit != 'etcd-in-group' or 'Unknown option' in rollcall_check.stderr
+  when: rollcall_checks is failed
+  vars:
+    rollcall_errors: "{{ rollcall_checks.results | select('failed') | list }}"
+    rollcall_refused: "{{ rollcall_errors | map(attribute='item') | list }}"
   block:
     - name: Restore the old options
       ansible.builtin.copy:
-        content: "{{ rollcall_old_options.content | b64decode }}"
-        dest: "/etc/default/{{ rollcall_options_file }}"
+        content: "{{ item.old_options.content | b64decode }}"
+        dest: "{{ item.options_file }}"
         mode: "0600"
-      when: rollcall_new_options.changed | default(false) and rollcall_old_options.content is defined
+      when: item.has_new_options and item.old_options.content is defined
+      loop: "{{ rollcall_refused }}"
+      no_log: true
 
     - name: Delete the options if the host had none
       ansible.builtin.file:
-        path: "/etc/default/{{ rollcall_options_file }}"
+        path: "{{ item.options_file }}"
         state: absent
-      when: rollcall_new_options.changed | default(false) and not rollcall_options_found.stat.exists | default(true)
+      when: item.has_new_options and not item.had_options
+      loop: "{{ rollcall_refused }}"
+      no_log: true
 
     # The old options may be valid only for the old version.
     - name: Restore the old command
       ansible.builtin.file:
-        src: "{{ rollcall_old_command.stat.lnk_target }}"
-        dest: "/usr/local/bin/{{ rollcall_tool }}"
+        src: "{{ item.old_command.lnk_target }}"
+        dest: "{{ item.command }}"
         state: link
         follow: false
         force: true
-      when: rollcall_old_command.stat.lnk_target is defined
+      when: item.old_command.lnk_target is defined
+      loop: "{{ rollcall_refused }}"
+      no_log: true
 
     - name: Restore the old unit
       ansible.builtin.copy:
-        content: "{{ rollcall_old_unit.content | b64decode }}"
-        dest: "{{ rollcall_old_unit.source }}"
+        content: "{{ item.old_unit.content | b64decode }}"
+        dest: "{{ item.old_unit.source }}"
         mode: "0644"
-      when: rollcall_old_unit.content is defined
+      when: item.old_unit.content is defined
+      loop: "{{ rollcall_refused }}"
+      no_log: true
 
     - name: Load the old unit
       ansible.builtin.systemd:
@@ -58,5 +76,5 @@
     - name: Stop before the restart
       ansible.builtin.fail:
         msg: >-
-          {{ rollcall_unit }} would not start, so this host keeps its old settings:
-          {{ rollcall_check.stderr }} {{ rollcall_check.stdout }}
+          {% for error in rollcall_errors %}{{ error.item.unit }} would not start, so this host keeps its old settings:
+          {{ error.stderr }} {{ error.stdout }} {% endfor %}

@@ -114,9 +114,24 @@
       changed_when: false
       failed_when: false
 
-    # A first installation has nothing to keep, and later tasks may complete its settings.
+    # A first installation has nothing to keep.
     - name: Protect a running unit, or the old options of a stopped unit
-      ansible.builtin.import_tasks: check.yml
+      ansible.builtin.set_fact:
+        # A play can use this role several times. The latest change is undone first.
+        rollcall_changes: "{{ [rollcall_change] + rollcall_changes | default([]) }}"
+      vars:
+        rollcall_change:
+          unit: "{{ rollcall_unit }}"
+          command: "/usr/local/bin/{{ rollcall_tool }}"
+          options_file: "/etc/default/{{ rollcall_options_file }}"
+          has_new_options: "{{ rollcall_new_options.changed | default(false) }}"
+          had_options: "{{ rollcall_options_found.stat.exists | default(true) }}"
+          old_options: "{{ rollcall_old_options | default({}) }}"
+          old_command: "{{ rollcall_old_command.stat | default({}) }}"
+          old_unit: "{{ rollcall_old_unit | default({}) }}"
+      no_log: true
+      changed_when: true
+      notify: Check the changes
       when: >-
         rollcall_state.stdout in ['active', 'activating']
         or (rollcall_new_options.changed | default(false) and rollcall_old_options.content is defined)

@@ -202,6 +202,16 @@ class OtherMethodsBootTest extends WebScene {
         guest.sh(play + " -e rollcall_options=LEAVE_ON=spot");
 
         awaitInService();
+
+        // A task after the role names the load balancer.
+        String tool = mainPid(UNIT);
+        guest.sh("rm -r /etc/systemd/system/elb-presence@.service.d; cp -r /role /later;"
+                + " echo '  tasks: [lineinfile: {path: " + SETTINGS + ", line: ELB_NAME=" + balancer
+                + "}]' >> /later/site.yml");
+        guest.sh(play.replace("/role/", "/later/") + " -e rollcall_options=LEAVE_ON=none");
+
+        assertThat(mainPid(UNIT)).isNotIn("0", tool);
+        awaitInService();
     }
 
     private void aRefusedPlayChangesNothing(String play) {
