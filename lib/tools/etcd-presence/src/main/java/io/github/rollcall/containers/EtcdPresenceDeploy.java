@@ -20,6 +20,7 @@ import io.github.rollcall.ec2.IdentityOptions;
 import io.github.rollcall.membership.internal.AwsMemberSource;
 import io.github.rollcall.membership.internal.MemberSource;
 import io.github.rollcall.tool.Log;
+import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Shutdown;
 import io.github.rollcall.tool.internal.Timeline;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.internal.deploy;
 
+import io.github.rollcall.tool.RollcallException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
