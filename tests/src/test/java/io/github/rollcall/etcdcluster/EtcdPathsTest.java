@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +21,8 @@ class EtcdPathsTest {
             4 | ''                         | OTHER=1                       | 0 | 0
             4 | default                    | OTHER=1                       | 0 | 0
             5 | stdout,systemd/journal     | OTHER=1                       | 0 | 0
+            5 | default,DIR/log            | OTHER=1                       | 1 | 0
+            4 | stderr,default             | ETCD_LOGGER=zap               | 1 | 0
             5 | /dev/null                  | OTHER=1                       | 0 | 0
             5 | DIR/log                    | OTHER=1                       | 0 | 0
             4 | DIR/log                    | OTHER=1                       | 0 | 1
@@ -34,15 +35,11 @@ class EtcdPathsTest {
             5 | DIR/a/log                  | ETCD_CONFIG_FILE=etcd.yml     | 0 | 0
             5 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 0 | 0
             4 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 1 | 1
-            5 | DIR/a/log                  | NOTIFY_SOCKET=                | 0 | 1
-            4 | DIR/a/log                  | NOTIFY_SOCKET=                | 0 | 2
-            5 | DIR                        | NOTIFY_SOCKET=                | 1 | 0
             """)
     void onlyALogThatPreventsTheStartIsAProblem(int minor, String outputs, String setting, int problems, int warnings) {
         String[] other = setting.split("=", 2);
-        Map<String, String> variables = new HashMap<>(
-                Map.of("ETCD_LOG_OUTPUTS", outputs.replace("DIR", folder.toString()), "NOTIFY_SOCKET", "@notify"));
-        variables.put(other[0], other[1]);
+        Map<String, String> variables =
+                Map.of("ETCD_LOG_OUTPUTS", outputs.replace("DIR", folder.toString()), other[0], other[1]);
         EtcdVersion version = new EtcdVersion(3, minor, 0);
 
         assertThat(EtcdPaths.logProblems(variables, version)).hasSize(problems);

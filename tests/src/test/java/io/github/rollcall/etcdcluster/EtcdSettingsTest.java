@@ -75,7 +75,7 @@ class EtcdSettingsTest {
             Path file = logs.resolve("etcd/etcd.log");
             InProcess tool = joiner.tool("--output", joiner.parameters.toString())
                     .env("PATH", EtcdLab.pathWithEtcd())
-                    .env("NOTIFY_SOCKET", logs.resolve("notify").toString())
+                    .env("ROLLCALL_UNIT_RUNS_ETCD", "1")
                     .env("ETCD_LOGGER", "zap")
                     .env("ETCD_LOG_OUTPUTS", file.toString());
 

@@ -16,6 +16,9 @@ import io.github.rollcall.harness.Tier;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -67,7 +70,7 @@ class PreflightTest extends ClusterScene {
             install("etcd", "etcd Version: 3.5.16");
             for (String file : List.of(mount + "/old.log", mount + "/new.log")) {
                 variables.put("ETCD_LOG_OUTPUTS", "stderr," + file);
-                refused(Verdict.JOIN, "add ReadWritePaths=" + file);
+                isRefusedOnlyInOurUnit("add ReadWritePaths=" + file);
             }
             List.of(Verdict.NEW, Verdict.REJOIN, Verdict.RESTART).forEach(this::check);
 
@@ -78,14 +81,47 @@ class PreflightTest extends ClusterScene {
     }
 
     @Test
-    void aMissingLogDirectoryPreventsAnAdditionOnlyInEtcdsOwnUnit() throws IOException {
+    void aMissingLogDirectoryPreventsAnAddition() throws IOException {
         install("etcd", "etcd Version: 3.5.16");
         variables.put("ETCD_LOG_OUTPUTS", folder.resolve("logs/etcd.log").toString());
-        check(Verdict.JOIN);
-        assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("there is no directory");
 
+        isRefusedOnlyInOurUnit("there is no directory");
+    }
+
+    /** Under systemd, {@code /dev/stdout} is a link to a socket. */
+    @Test
+    void aLogThatIsASocketPreventsAnAddition() throws IOException {
+        install("etcd", "etcd Version: 3.5.16");
+        try (ServerSocketChannel journal = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            journal.bind(UnixDomainSocketAddress.of(folder.resolve("journal")));
+            Path link = Files.createSymbolicLink(folder.resolve("stdout"), folder.resolve("journal"));
+            variables.put("ETCD_LOG_OUTPUTS", link.toString());
+
+            isRefusedOnlyInOurUnit("is a socket");
+        }
+    }
+
+    @Test
+    void aWalDirectoryThatIsAMountPointPreventsAnAddition() throws IOException {
+        install("etcd", "etcd Version: 3.5.16");
+        Path mount = folder.resolve("wal");
+        try (SmallDisk disk = new SmallDisk(mount, "1m")) {
+            isRefusedOnlyInOurUnit(mount + " is a mount point");
+
+            options("--data-dir", "" + folder, "--wal-dir", mount + "/wal");
+            check(Verdict.JOIN);
+        }
+    }
+
+    /** In a user's own unit, etcd can have other mounts than the tool, and a later command can prepare a path. */
+    private void isRefusedOnlyInOurUnit(String reason) {
         variables.put("NOTIFY_SOCKET", folder.resolve("notify").toString());
-        refused(Verdict.JOIN, "there is no directory");
+        variables.remove("ROLLCALL_UNIT_RUNS_ETCD");
+        check(Verdict.JOIN);
+        assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains(reason);
+
+        variables.put("ROLLCALL_UNIT_RUNS_ETCD", "1");
+        refused(Verdict.JOIN, reason);
     }
 
     @Test

@@ -1,9 +1,12 @@
 package io.github.rollcall.etcdcluster;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +27,14 @@ final class EtcdPaths {
 
     /** This version has log rotation, and its default logger can write to a file. */
     private static final EtcdVersion NEW_LOGGER = new EtcdVersion(3, 5, 0);
+
+    /** The unit {@code etcd-in-group} sets this variable. It is not a setting for users. */
+    private static final String SHIPPED_UNIT = "ROLLCALL_UNIT_RUNS_ETCD";
+
+    // These are the types of a file in its mode, as in inode(7).
+    private static final int TYPE_MASK = 0xf000;
+    private static final int SOCKET = 0xc000;
+    private static final int PIPE = 0x1000;
 
     private EtcdPaths() {}
 
@@ -47,12 +58,34 @@ final class EtcdPaths {
         return problems;
     }
 
-    /** Returns a warning for each log file without which etcd would not start. */
+    /**
+     * Returns true in the shipped unit, which runs etcd directly after this tool. Elsewhere, etcd can have other mounts, and a later
+     * command can prepare a path.
+     */
+    static boolean isSandboxOfEtcd(Map<String, String> variables) {
+        return variables.containsKey(SHIPPED_UNIT);
+    }
+
+    /** Returns a warning if etcd could not rename its first write-ahead log to this directory. */
+    static List<Finding> walProblems(@Nullable Path walDir, DataDirectory data) {
+        return walDir != null && !data.isInitialised() && isMountPoint(walDir)
+                ? List.of(Finding.warning(
+                        walDir + " is a mount point, so etcd could not create its write-ahead log",
+                        "set ETCD_WAL_DIR to a directory below it, such as " + walDir.resolve("wal")))
+                : List.of();
+    }
+
+    /** Returns a warning for each log output without which etcd would not start. */
     static List<Finding> logProblems(Map<String, String> variables, EtcdVersion version) {
+        List<String> outputs = outputs(variables).distinct().toList();
+        if (outputs.size() > 1 && outputs.contains("default")) {
+            return List.of(Finding.warning(
+                    "etcd does not accept default beside another output in ETCD_LOG_OUTPUTS",
+                    "replace default with stderr"));
+        }
         return rotatesLog(variables, version)
                 ? List.of()
                 : logFiles(variables)
-                        .filter(file -> !mayGetDirectoryLater(file, variables))
                         .flatMap(file -> unwritableLog(file).stream())
                         .toList();
     }
@@ -65,37 +98,26 @@ final class EtcdPaths {
                     .flatMap(file -> unwritableDirectory(parent(file), "its log").stream())
                     .toList();
         }
-        List<Finding> warnings = new ArrayList<>();
-        if (version.isBefore(NEW_LOGGER)
+        boolean needsZap = version.isBefore(NEW_LOGGER)
                 && logFiles(variables).findAny().isPresent()
-                && !"zap".equals(variables.get("ETCD_LOGGER"))) {
-            warnings.add(Finding.warning(
-                    "ETCD_LOG_OUTPUTS names a file, so etcd " + version + " does not start with its default logger",
-                    "set ETCD_LOGGER=zap, unless etcd has the flag --logger=zap"));
-        }
-        logFiles(variables)
-                .filter(file -> mayGetDirectoryLater(file, variables))
-                .forEach(file -> unwritableLog(file).ifPresent(warnings::add));
-        return warnings;
-    }
-
-    /**
-     * If etcd has a separate unit or a container, its start can provide the directory, as {@code LogsDirectory=} does. A start of this
-     * tool never notifies systemd, so {@code NOTIFY_SOCKET} shows that it runs in etcd's own unit.
-     */
-    private static boolean mayGetDirectoryLater(Path file, Map<String, String> variables) {
-        return !Files.exists(parent(file))
-                && variables.getOrDefault("NOTIFY_SOCKET", "").isEmpty();
+                && !"zap".equals(variables.get("ETCD_LOGGER"));
+        return needsZap
+                ? List.of(Finding.warning(
+                        "ETCD_LOG_OUTPUTS names a file, so etcd " + version + " does not start with its default logger",
+                        "set ETCD_LOGGER=zap, unless etcd has the flag --logger=zap"))
+                : List.of();
     }
 
     private static boolean rotatesLog(Map<String, String> variables, EtcdVersion version) {
         return !version.isBefore(NEW_LOGGER) && EtcdVariables.isOn(variables, "ETCD_ENABLE_LOG_ROTATION");
     }
 
+    private static Stream<String> outputs(Map<String, String> variables) {
+        return Stream.of(EtcdVariables.effective(variables, "ETCD_LOG_OUTPUTS").split(",", -1));
+    }
+
     private static Stream<Path> logFiles(Map<String, String> variables) {
-        return Stream.of(EtcdVariables.effective(variables, "ETCD_LOG_OUTPUTS").split(",", -1))
-                .filter(output -> !STREAMS.contains(output))
-                .flatMap(output -> file(output).stream());
+        return outputs(variables).filter(output -> !STREAMS.contains(output)).flatMap(output -> file(output).stream());
     }
 
     private static Optional<Path> file(String output) {
@@ -127,6 +149,12 @@ final class EtcdPaths {
         if (Files.isDirectory(file)) {
             return Optional.of(Finding.warning(file + " is a directory", "name a file in ETCD_LOG_OUTPUTS"));
         }
+        if (hasType(file, SOCKET) || (hasType(file, PIPE) && !Files.isWritable(file))) {
+            // Under systemd, /dev/stdout is a socket. Under --check-unit, it can be a pipe that belongs to root.
+            return Optional.of(Finding.warning(
+                    file + " is a socket or a pipe that etcd could not open",
+                    "name stdout, stderr or a regular file in ETCD_LOG_OUTPUTS"));
+        }
         if (!Files.isDirectory(directory)) {
             return Optional.of(Finding.warning("there is no directory " + directory + consequence, remedy(directory)));
         }
@@ -135,6 +163,24 @@ final class EtcdPaths {
         return Files.isWritable(existing)
                 ? Optional.empty()
                 : Optional.of(Finding.warning(notWritable(existing) + consequence, remedy(file.toAbsolutePath())));
+    }
+
+    private static boolean hasType(Path file, int type) {
+        try {
+            return ((int) Files.getAttribute(file, "unix:mode") & TYPE_MASK) == type;
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /** etcd can replace a symbolic link, so a link to a mount point does not count. */
+    private static boolean isMountPoint(Path directory) {
+        try (Stream<String> mounts = Files.lines(Path.of("/proc/self/mounts"), ISO_8859_1)) {
+            String path = directory.toAbsolutePath().normalize().toString();
+            return mounts.anyMatch(mount -> mount.split(" ", -1)[1].equals(path));
+        } catch (IOException notLinux) {
+            return false;
+        }
     }
 
     private static String notWritable(Path path) {

@@ -99,6 +99,7 @@ public final class GroupChecks implements AutoCloseable {
                     ? List.of(Finding.notChecked("this needs the version of the etcd on the PATH"))
                     : problems;
         }
+        problems.addAll(EtcdPaths.walProblems(options.walDir(), data));
         problems.addAll(EtcdPaths.logProblems(options.variables(), installed.get()));
         problems.addAll(EtcdPaths.logWarnings(options.variables(), installed.get()));
         return problems.isEmpty()

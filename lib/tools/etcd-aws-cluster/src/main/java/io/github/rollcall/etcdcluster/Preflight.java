@@ -10,7 +10,9 @@ import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
 import io.github.rollcall.etcdcluster.internal.start.VersionReport;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -119,7 +121,12 @@ final class Preflight {
     private void checkPaths(ClusterOptions options, EtcdVersion version) {
         EtcdPaths.logWarnings(variables, version).forEach(log::warn);
         EtcdPaths.refuseAny(EtcdPaths.dataProblems(options.dataDir(), options.walDir(), DataDirectory.NO_DATA));
-        EtcdPaths.refuseAny(EtcdPaths.logProblems(variables, version));
+        List<Finding> problems = new ArrayList<>(EtcdPaths.walProblems(options.walDir(), DataDirectory.NO_DATA));
+        problems.addAll(EtcdPaths.logProblems(variables, version));
+        if (EtcdPaths.isSandboxOfEtcd(variables)) {
+            EtcdPaths.refuseAny(problems);
+        }
+        problems.forEach(log::warn);
     }
 
     private void checkNewMember(ClusterView view) {
