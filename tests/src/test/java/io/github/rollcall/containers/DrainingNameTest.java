@@ -44,6 +44,7 @@ class DrainingNameTest {
                 replica("b", project, service, name).state(state).label("com.docker.compose.oneoff", oneOff));
 
         assertThat(all.get(0).isActive()).isEqualTo(isPublished);
+        assertThat(all.get(0).warnings()).hasSize(isPublished ? 1 : 0);
         assertThat(all.get(1).isActive()).isEqualTo(state.equals("running"));
     }
 
@@ -51,6 +52,7 @@ class DrainingNameTest {
     void theSuffixChangesNoKeyOfTheLastReplica() {
         assertThat(apply(replica("a", "shop", "api", RENAMED)))
                 .usingRecursiveComparison()
+                .ignoringFields("warnings")
                 .isEqualTo(apply(replica("a", "shop", "api", "shop-api-1")));
     }
 

@@ -75,6 +75,23 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
     }
 
     @Test
+    void aReplicaThatKeepsTheSuffixOfADeploymentIsAWarning() {
+        container(
+                web + ".rollcall-draining",
+                "--publish=" + ownRange() + ":80",
+                "--label=" + own,
+                "--label=com.docker.compose.project=" + own,
+                "--label=com.docker.compose.service=api");
+
+        CheckReport report = CheckReport.of(check().run());
+
+        assertThat(report.exit()).as("%s", report).isZero();
+        assertThat(report.with("warning")).extracting(CheckReport.Row::check).containsExactly("container " + web);
+        assertThat(report.row("container " + web).detail()).contains("docker rename");
+        assertThat(report.row("container " + web).remedy()).doesNotContain("labels");
+    }
+
+    @Test
     void everyMistakeHasItsRow() {
         labelled(web, "rollcall.80.announce:" + API);
         labelled(db, "rollcall.announce=" + API);

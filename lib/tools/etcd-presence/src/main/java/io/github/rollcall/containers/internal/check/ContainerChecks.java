@@ -11,6 +11,7 @@ import io.github.rollcall.containers.internal.docker.RunningContainer;
 import io.github.rollcall.containers.internal.publish.Conflict;
 import io.github.rollcall.containers.internal.publish.NameClashes;
 import io.github.rollcall.containers.internal.rules.DnsRecords;
+import io.github.rollcall.containers.internal.rules.DrainingName;
 import io.github.rollcall.containers.internal.rules.Publication;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
@@ -56,6 +57,9 @@ public final class ContainerChecks {
                 .toList();
         if (!publication.problems().isEmpty()) {
             return Finding.failed(ExitCode.CONFIG, String.join(". ", mistakes), remedy);
+        }
+        if (mistakes.equals(List.of(DrainingName.LEFTOVER))) {
+            return Finding.warning(DrainingName.LEFTOVER, "see docs/etcd-presence-reference.md#compose");
         }
         if (!mistakes.isEmpty()) {
             return Finding.warning(String.join(". ", mistakes), "if this is not intended, " + remedy);

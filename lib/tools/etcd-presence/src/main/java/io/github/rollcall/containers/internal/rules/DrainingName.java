@@ -17,6 +17,10 @@ import org.jspecify.annotations.NullMarked;
 public final class DrainingName {
     public static final String SUFFIX = ".rollcall-draining";
 
+    /** The warning about a renamed replica that is published. */
+    public static final String LEFTOVER = "its name ends in " + SUFFIX
+            + ", so it is withdrawn as soon as another replica is healthy; deploy again, or remove the suffix with docker rename";
+
     private DrainingName() {}
 
     /** Returns a container's name without the suffix. */
@@ -35,7 +39,9 @@ public final class DrainingName {
         boolean isTaken =
                 all.stream().anyMatch(other -> other.container().name().equals(original));
         Publication named = isTaken ? renamed : renamed.named(original);
-        return all.stream().anyMatch(other -> replaces(other, renamed)) ? named.withheld(Obstacles.DRAINING) : named;
+        return all.stream().anyMatch(other -> replaces(other, renamed))
+                ? named.withheld(Obstacles.DRAINING)
+                : named.warned(LEFTOVER);
     }
 
     private static boolean replaces(Publication other, Publication renamed) {

@@ -75,6 +75,12 @@ public record Publication(
         return new Publication(renamed, obstacle, ports, dns, announcements, problems, warnings, notes);
     }
 
+    /** Returns the same publication with one more warning. */
+    Publication warned(String warning) {
+        List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+        return new Publication(container, obstacle, ports, dns, announcements, problems, all, notes);
+    }
+
     /** Returns the same publication, withheld for this reason. */
     public Publication withheld(String reason) {
         return new Publication(container, Optional.of(reason), ports, dns, announcements, problems, warnings, notes);
