@@ -138,6 +138,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                         .exit())
                 .isZero();
         exits(0, adoption);
+        assertThat(adoption.err()).contains("these replicas are deregistered");
         daemon.docker("exec", "shop-api-2", "rm", "/hooked");
         ComposeProject.buildImage(daemon, folder, "third");
         shop.compose("run", "--detach", "--name", "migration", "api");

@@ -217,6 +217,13 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void aLimitOfOneRemovalPerChangeHoldsNothingBack() {
+        host.maxRemovals = 1;
+
+        assertDeploys("", 0, 3, 4);
+    }
+
+    @Test
     void aCrashAfterTheFirstRemovalKeepsTheOtherOldReplica() {
         afterFirst("remove", () -> host.containers.get(2).state = Replica.State.STOPPED);
 

@@ -96,6 +96,20 @@ class HandoverRuleTest {
             delimiter = '|',
             textBlock =
                     """
+            api=IN_SERVICE, api=IN_SERVICE         | CLEAR   |
+            api=IN_SERVICE renamed, api=IN_SERVICE | PENDING | is not deregistered yet
+            api=DRAINING renamed, api=IN_SERVICE   | CLEAR   |
+            elb=IN_SERVICE renamed, elb=IN_SERVICE | CLEAR   |
+            """)
+    void theNextWithdrawalWaitsOnlyForMembersThatCanLeave(String old, Clearance.Kind kind, String reason) {
+        assertResult(forward(old, "admin").deregistrationOfWithdrawn(), kind, reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
             api=IN_SERVICE          | api=IN_SERVICE      | CLEAR   |
             api=IN_SERVICE          | admin=IN_SERVICE    | CLEAR   |
             api=unverified          | api=unverified      | CLEAR   |

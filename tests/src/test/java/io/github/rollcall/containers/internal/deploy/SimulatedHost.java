@@ -83,6 +83,10 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
 
     boolean canRegister = true;
     boolean canDeregister = true;
+
+    /** As with lbmanager's {@code --max-removals}, a change that would remove more members removes none. */
+    int maxRemovals = Integer.MAX_VALUE;
+
     int secondsWithoutService;
     int releases;
     String log = "";
@@ -114,9 +118,12 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
                     .filter(one -> group.state(one.member).isRegistered())
                     .forEach(one -> one.lastRegistered = time.elapsed());
             keys.stream().filter(key -> canRegister).forEach(group::register);
-            group.registered().stream()
-                    .filter(member -> canDeregister && !keys.contains(member))
-                    .forEach(group::deregister);
+            List<Member> surplus = group.registered().stream()
+                    .filter(member -> !keys.contains(member))
+                    .toList();
+            if (canDeregister && surplus.size() <= maxRemovals) {
+                surplus.forEach(group::deregister);
+            }
         }
         secondsWithoutService += containers.stream().anyMatch(Container::serves) ? 0 : 1;
         time.after(Duration.ofSeconds(1), this::reconcile);

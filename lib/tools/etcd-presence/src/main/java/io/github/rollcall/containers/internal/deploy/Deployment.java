@@ -209,15 +209,22 @@ public final class Deployment {
             HandoverRule now = observe(isGoing, isStaying);
             return guard.apply(now).and(now.deregistration());
         };
+        Supplier<Clearance> mayWithdraw = () -> {
+            HandoverRule now = observe(isGoing, isStaying);
+            return guard.apply(now).and(now.deregistrationOfWithdrawn());
+        };
+        boolean isVerified = isVerified(going) || (request.adopt() && isVerified(select(isStaying)));
         try {
             log.info("withdrawing", "replicas", names(going));
-            going.stream()
-                    .filter(not(Replica::isWithdrawn))
-                    .forEach(one -> host.rename(one, one.name() + DrainingName.SUFFIX));
+            // lbmanager's --max-removals could hold back a change that removes several replicas.
+            for (Replica replica : select(isGoing.and(not(Replica::isWithdrawn)))) {
+                wait.until(mayWithdraw, Duration.ZERO, "", IF_STILL_REGISTERED);
+                host.rename(replica, replica.name() + DrainingName.SUFFIX);
+            }
             wait.until(
                     mayStop,
                     linger,
-                    isVerified(going) ? "these replicas are deregistered" : "these replicas can still get requests",
+                    isVerified ? "these replicas are deregistered" : "these replicas can still get requests",
                     IF_STILL_REGISTERED);
             for (Replica replica : going) {
                 // The previous stop can have taken a whole grace period.

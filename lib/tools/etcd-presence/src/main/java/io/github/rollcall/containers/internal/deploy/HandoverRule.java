@@ -91,6 +91,14 @@ record HandoverRule(List<Replica> going, List<Replica> staying, MemberStates aws
                         State.ABSENT)));
     }
 
+    /** Requires {@link #deregistration} only of the going replicas that have been withdrawn so far. */
+    Clearance deregistrationOfWithdrawn() {
+        List<Replica> withdrawn = going.stream().filter(Replica::isWithdrawn).toList();
+        List<Replica> others = Stream.concat(staying.stream(), going.stream().filter(one -> !one.isWithdrawn()))
+                .toList();
+        return new HandoverRule(withdrawn, others, aws).deregistration();
+    }
+
     /** Requires that the going replicas are not the only ones that serve, on this host or in a target of the staying replicas. */
     Clearance redundancy() {
         boolean hasFallback = staying.stream().anyMatch(one -> one.isHealthy() && !one.isWithdrawn());
