@@ -16,15 +16,18 @@ fail() {
   exit 1
 }
 
-# The cause of an earlier exit may have been repaired.
-earlier_exit=$(show ExecMainExitTimestampMonotonic)
-for _ in $(seq "$seconds"); do
+# A process that has already started can have the settings from before a repair.
+earlier_start=$(show ExecMainStartTimestampMonotonic)
+next_start=
+while [ "$seconds" -gt 0 ]; do
+  seconds=$((seconds - 1))
   # While a start is queued, the unit still has the state of its previous run.
   case $(show Job)/$(show ActiveState) in
     /active | /inactive) exit 0 ;;
     /failed) fail ;;
   esac
-  if [ "$history" = retrying ] && [ "$(show ExecMainExitTimestampMonotonic)" != "$earlier_exit" ]; then
+  if [ "$history" = retrying ] && [ "$(show ExecMainStartTimestampMonotonic)" != "$earlier_start" ]; then
+    [ -n "$next_start" ] || next_start=seen seconds=150
     # 69 and 75 mean that a service is unreachable or throttles.
     case $(show ExecMainStatus) in 0 | 69 | 75) ;; *) fail ;; esac
   fi
