@@ -190,8 +190,8 @@
   when:
     - rollcall_unit | length > 0 and not ansible_check_mode
     - rollcall_before.status.ActiveState != 'active'
-    # A first installation may be an image build, whose settings the user data completes.
-    - rollcall_old_command.stat.exists | default(true)
+    # A play that enables the unit may be an image build, whose settings the user data completes.
+    - not rollcall_before.changed
   vars:
     rollcall_history: "{{ 'started' if rollcall_before.status.ActiveState in ['inactive', 'failed'] else 'retrying' }}"
   block:
