@@ -29,7 +29,8 @@
   when: rollcall_checks is failed
   vars:
     rollcall_errors: "{{ rollcall_checks.results | select('failed') | list }}"
-    rollcall_refused: "{{ rollcall_errors | map(attribute='item') | list }}"
+    # Valid changes are undone too. They can need the new version, and the failed play restarts no unit.
+    rollcall_undone: "{{ rollcall_checks.results | map(attribute='item') | list }}"
   block:
     - name: Restore the old options
       ansible.builtin.copy:
@@ -37,7 +38,7 @@
         dest: "{{ item.options_file }}"
         mode: "0600"
       when: item.has_new_options and item.old_options.content is defined
-      loop: "{{ rollcall_refused }}"
+      loop: "{{ rollcall_undone }}"
       no_log: true
 
     - name: Delete the options if the host had none
@@ -45,7 +46,7 @@
         path: "{{ item.options_file }}"
         state: absent
       when: item.has_new_options and not item.had_options
-      loop: "{{ rollcall_refused }}"
+      loop: "{{ rollcall_undone }}"
       no_log: true
 
     # The old options may be valid only for the old version.
@@ -57,7 +58,7 @@
         follow: false
         force: true
       when: item.old_command.lnk_target is defined
-      loop: "{{ rollcall_refused }}"
+      loop: "{{ rollcall_undone }}"
       no_log: true
 
     - name: Restore the old unit
@@ -66,7 +67,7 @@
         dest: "{{ item.old_unit.source }}"
         mode: "0644"
       when: item.old_unit.content is defined
-      loop: "{{ rollcall_refused }}"
+      loop: "{{ rollcall_undone }}"
       no_log: true
 
     - name: Load the old unit

@@ -195,6 +195,11 @@ class OtherMethodsBootTest extends WebScene {
         guest.eventually(
                 "the unit has failed",
                 () -> guest.run("systemctl is-failed " + UNIT).exit() == 0);
+        // The image can already have the command, for example for another unit.
+        guest.sh("systemctl disable " + UNIT + "; " + play + " -e rollcall_options=LEAVE_ON=none");
+        guest.eventually(
+                "the unit has failed",
+                () -> guest.run("systemctl is-failed " + UNIT).exit() == 0);
 
         // An earlier task writes a drop-in, and leaves the reload to the role.
         guest.sh("cd /etc/systemd/system; mkdir elb-presence@.service.d; printf '[Service]\\nEnvironment=ELB_NAME="
@@ -323,6 +328,37 @@ class OtherMethodsBootTest extends WebScene {
         guest.sh("sed -i 's/^OnCalendar=.*/OnCalendar=2199-01-01/' /etc/systemd/system/clustercron@.timer");
         guest.sh(play + " --start-at-task 'Copy the unit'");
         assertThat(guest.sh("systemctl cat clustercron@report.timer")).contains("OnCalendar=2199-01-01");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aUsageErrorInOneJobRestoresTheOptionsOfAllJobs() throws Exception {
+        guest.write(
+                "/jobs.yml",
+                """
+                - hosts: all
+                  tasks:
+                    - include_role: {name: /role/roles/rollcall}
+                      loop: [a, b]
+                      loop_control: {loop_var: job}
+                      vars:
+                        rollcall_tool: clustercron
+                        rollcall_unit: "clustercron@{{ job }}.timer"
+                        rollcall_options_file: "clustercron-{{ job }}"
+                        rollcall_options: |
+                          CLUSTERCRON_FLEET=elb web
+                          CLUSTERCRON_COMMAND=/bin/true
+                          CLUSTERCRON_OPTIONS=--timeout {{ lookup('vars', job) }}
+                """);
+        String play = bootForAnsible("clustercron")
+                .replace("/role/site.yml", "/jobs.yml")
+                .replaceFirst(" -e rollcall_options=.*", "");
+        guest.sh(play + " -e a=1m -e b=1m");
+        String before = guest.sh("cat /etc/default/clustercron-[ab]");
+
+        assertFails(play + " -e a=5x -e b=2m", 2, "keeps its old settings", "5x");
+
+        assertThat(guest.sh("cat /etc/default/clustercron-[ab]")).isEqualTo(before);
     }
 
     /** Boots the guest with Ansible, and returns the command that runs the example's play. */
