@@ -25,7 +25,7 @@ class DockerImageTest {
     void imageOnAnEmptyBaseRunsAndItsDaemonHearsDockerStop() {
         assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
         // Builds are events and containers as well: not for those of other tests to see.
-        try (DockerServer docker = DockerServer.start()) {
+        try (DockerServer docker = DockerServer.start(Images.storageOption())) {
             new Images(docker).of("elb-presence");
             // Where there is a class archive, it fits.
             String strict = "--env=ROLLCALL_JAVA_OPTIONS=" + (Packed.ARCHIVED ? "-Xshare:on" : "");
@@ -67,7 +67,7 @@ class DockerImageTest {
     @Test
     void theOriginalsRunLineRegistersAContainer() {
         assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
-        try (DockerServer docker = DockerServer.start()) {
+        try (DockerServer docker = DockerServer.start(Images.storageOption())) {
             Images images = new Images(docker);
             images.of("etcd-presence");
             images.importPrograms(

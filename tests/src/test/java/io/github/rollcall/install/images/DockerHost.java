@@ -39,8 +39,8 @@ final class DockerHost {
         // The unpacked Docker has only a broken link in place of the program for --init.
         Path init = Servers.unpacked("tini").resolve("usr/bin/tini-static");
         docker = Files.exists(init)
-                ? DockerServer.startOnThisNetwork("--init-path", init.toString())
-                : DockerServer.startOnThisNetwork();
+                ? DockerServer.startOnThisNetwork(Images.storageOption(), "--init-path", init.toString())
+                : DockerServer.startOnThisNetwork(Images.storageOption());
         Runtime.getRuntime().addShutdownHook(new Thread(docker::close));
         images = new Images(docker);
     }

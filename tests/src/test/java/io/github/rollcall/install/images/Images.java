@@ -69,6 +69,21 @@ public final class Images {
         this.docker = docker;
     }
 
+    /**
+     * Returns the option of a daemon that builds images. The driver vfs works everywhere, but copies a whole image for each build
+     * step and each container.
+     */
+    public static String storageOption() {
+        try {
+            Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+            boolean hasOverlay = Files.getFileStore(temporary).type().matches("ext4|xfs")
+                    && Files.readString(Path.of("/proc/filesystems")).contains("\toverlay\n");
+            return "--storage-driver=" + (hasOverlay ? "overlay2" : "vfs");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Builds a tool's image with the manual's command, unless it exists. The image has the tool's name. */
     public String of(String tool) {
         String java = ToolRunner.NEWEST_JDK + "/lib/";
