@@ -37,6 +37,7 @@ final class Fleet implements AutoCloseable {
 
     private final FleetServers servers;
     private final Function<String, ToolCommand> tools;
+    private final Function<String, ToolCommand> toolsWithoutJob;
     private final Deque<Runnable> cleanUp = new ArrayDeque<>();
     private final List<ToolRun> started = new ArrayList<>();
     private final Map<String, String> addresses = new TreeMap<>();
@@ -49,13 +50,13 @@ final class Fleet implements AutoCloseable {
      * @param home an empty folder for the tools' files
      */
     Fleet(Function<String, ToolCommand> tools, Path home) throws IOException {
-        this(tools, home, new FleetServers());
+        this(tools, tools, home, new FleetServers());
         cleanUp.push(servers::close);
     }
 
     /** Uses today's tools on servers from a pool. */
     Fleet(FleetServers.Pool pool, Path home) throws IOException {
-        this(Fleet::currentTool, home, pool.take());
+        this(Fleet::currentTool, InProcess::script, home, pool.take());
         cleanUp.push(() -> {
             // A daemon that is still stopping would write into the next test's servers.
             started.forEach(ToolRun::exit);
@@ -63,12 +64,18 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    private Fleet(Function<String, ToolCommand> tools, Path home, FleetServers servers) throws IOException {
+    private Fleet(
+            Function<String, ToolCommand> tools,
+            Function<String, ToolCommand> toolsWithoutJob,
+            Path home,
+            FleetServers servers)
+            throws IOException {
         this.servers = servers;
         moto = servers.moto;
         etcd = servers.etcd;
         instance = servers.instance;
         this.tools = tools;
+        this.toolsWithoutJob = toolsWithoutJob;
         this.home = home;
         Files.createDirectories(stateFolder());
         Files.writeString(home.resolve(".clustercron.ini"), "[cache]\nfilename = " + cacheFile() + "\n");
@@ -88,8 +95,16 @@ final class Fleet implements AutoCloseable {
     }
 
     ToolCommand tool(String name) {
-        return tools.apply(name)
-                .aws(moto.url())
+        return onTheServers(tools.apply(name));
+    }
+
+    /** Returns clustercron for a command that runs no job, such as {@code history}. */
+    ToolCommand clustercronWithoutJob() {
+        return onTheServers(toolsWithoutJob.apply("clustercron"));
+    }
+
+    private ToolCommand onTheServers(ToolCommand tool) {
+        return tool.aws(moto.url())
                 .env("HOME", home.toString())
                 .env("STATE_DIRECTORY", stateFolder().toString())
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString());

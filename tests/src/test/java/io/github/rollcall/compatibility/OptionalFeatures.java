@@ -42,27 +42,25 @@ final class OptionalFeatures implements AutoCloseable {
 
     /** The expectation is 50 years, so a recorded job is not overdue when a test reads it. */
     ToolRun job(String name, String script) {
-        return clustercron(
-                "--instance-id=" + fleet.instance,
-                "--job=" + name,
-                "--no-overlap",
-                "--keep-output",
-                "--expect-every=438000h",
-                "elb",
-                "web",
-                "sh",
-                "-c",
-                script);
+        return fleet.tool("clustercron")
+                .args("--instance-id=" + fleet.instance, "--job=" + name)
+                .args("--no-overlap", "--keep-output", "--expect-every=438000h")
+                .args("elb", "web", "sh", "-c", script)
+                .run();
     }
 
-    /** Runs clustercron with its store in the bucket. */
+    /** Runs a command of clustercron that runs no job, with its store in the bucket. */
     ToolRun inS3(String... args) {
-        return withS3Store().args(args).run();
+        return withS3Store(fleet.clustercronWithoutJob()).args(args).run();
     }
 
     /** Returns clustercron with its store in the bucket. */
     ToolCommand withS3Store() {
-        return fleet.tool("clustercron")
+        return withS3Store(fleet.tool("clustercron"));
+    }
+
+    private ToolCommand withS3Store(ToolCommand clustercron) {
+        return clustercron
                 .env("ETCDCTL_ENDPOINTS", null)
                 .env("AWS_ENDPOINT_URL_S3", Moto.shared().url().toString())
                 .env("CLUSTERCRON_STORE", "s3://" + bucket + "/cron");
@@ -82,17 +80,11 @@ final class OptionalFeatures implements AutoCloseable {
 
     /** Runs a job with its store in the bucket. The slot is 50 years long, so it is still the current one when a test reads it. */
     ToolRun jobInS3(String name, String script) {
-        return inS3(
-                "--instance-id=" + fleet.instance,
-                "--job=" + name,
-                "--slot=438000h",
-                "--keep-output",
-                "-o",
-                "elb",
-                "web",
-                "sh",
-                "-c",
-                script);
+        return withS3Store()
+                .args("--instance-id=" + fleet.instance, "--job=" + name)
+                .args("--slot=438000h", "--keep-output", "-o")
+                .args("elb", "web", "sh", "-c", script)
+                .run();
     }
 
     /** Starts elb-presence for the load balancer {@code shop}, on an instance that follows Auto Scaling. */
@@ -105,8 +97,9 @@ final class OptionalFeatures implements AutoCloseable {
         return daemon;
     }
 
+    /** Runs a command of clustercron that runs no job. */
     ToolRun clustercron(String... args) {
-        return fleet.tool("clustercron").args(args).run();
+        return fleet.clustercronWithoutJob().args(args).run();
     }
 
     /** Starts a container with a label, and etcd-presence with announcements and DNS. Returns the container's ID. */
