@@ -3,8 +3,13 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
+import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +17,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EtcdPathsTest {
     @TempDir
     private Path folder;
+
+    @Test
+    void theShippedUnitIsRecognized() throws IOException {
+        Map<String, String> variables =
+                Files.readAllLines(ToolRunner.root().resolve("examples/systemd/etcd-in-group.service")).stream()
+                        .filter(line -> line.startsWith("Environment="))
+                        .map(line -> line.split("=", 3))
+                        .collect(Collectors.toMap(parts -> parts[1], parts -> parts[2]));
+
+        assertThat(EtcdPaths.isSandboxOfEtcd(variables)).isTrue();
+    }
 
     @ParameterizedTest
     @CsvSource(

@@ -347,6 +347,8 @@ class UnitMistakesTest implements Systemd {
         names.remove("ROLLCALL_LC_ALL");
         // --check-unit sets this variable.
         names.remove("ROLLCALL_CHECKED_UNIT");
+        // The unit etcd-in-group sets this variable.
+        names.remove("ROLLCALL_UNIT_RUNS_ETCD");
         // Only the build of a bundle reads this variable.
         names.remove("ROLLCALL_BUNDLE_PARENT");
         // Only the units of elb-presence read this variable.
