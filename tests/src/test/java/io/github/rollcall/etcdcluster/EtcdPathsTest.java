@@ -1,10 +1,14 @@
 package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcdcluster.internal.start.EtcdVersion;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,6 +31,34 @@ class EtcdPathsTest {
                         .collect(Collectors.toMap(parts -> parts[1], parts -> parts[2]));
 
         assertThat(EtcdPaths.isSandboxOfEtcd(variables)).isTrue();
+        assertThat(EtcdPaths.isSandboxOfEtcd(Map.of("NOTIFY_SOCKET", "@notify")))
+                .isFalse();
+    }
+
+    @Test
+    void onlyAMountPointPreventsTheFirstWriteAheadLog() throws IOException {
+        Path mount = Path.of("/proc");
+        Path link = Files.createSymbolicLink(folder.resolve("link"), mount);
+        DataDirectory member = new DataDirectory(true, 1, 1, DataDirectory.NO_DATA.membersOnDisk(), false);
+
+        assertThatThrownBy(() -> EtcdPaths.refuseAny(EtcdPaths.walProblems(mount, DataDirectory.NO_DATA)))
+                .hasMessageContaining("/proc is a mount point");
+        assertThat(EtcdPaths.walProblems(mount, member)).isEmpty();
+        assertThat(EtcdPaths.walProblems(link, DataDirectory.NO_DATA)).isEmpty();
+        assertThat(EtcdPaths.walProblems(folder, DataDirectory.NO_DATA)).isEmpty();
+        assertThat(EtcdPaths.walProblems(null, DataDirectory.NO_DATA)).isEmpty();
+    }
+
+    @Test
+    void aSocketIsNoLogFile() throws IOException {
+        Path socket = folder.resolve("journal");
+        try (ServerSocketChannel journal = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            journal.bind(UnixDomainSocketAddress.of(socket));
+
+            assertThat(EtcdPaths.logProblems(Map.of("ETCD_LOG_OUTPUTS", socket.toString()), new EtcdVersion(3, 5, 0)))
+                    .singleElement()
+                    .satisfies(problem -> assertThat(problem.detail()).contains("is a socket"));
+        }
     }
 
     @ParameterizedTest
