@@ -29,8 +29,9 @@
   when: rollcall_checks is failed
   vars:
     rollcall_errors: "{{ rollcall_checks.results | select('failed') | list }}"
-    # Valid changes are undone too. They can need the new version, and the failed play restarts no unit.
-    rollcall_undone: "{{ rollcall_checks.results | map(attribute='item') | list }}"
+    rollcall_commands: "{{ rollcall_errors | map(attribute='item.command') | list }}"
+    # The valid changes of the same tool are undone too, because they can need the new version.
+    rollcall_undone: "{{ rollcall_checks.results | map(attribute='item') | selectattr('command', 'in', rollcall_commands) | list }}"
   block:
     - name: Restore the old options
       ansible.builtin.copy:
