@@ -18,7 +18,7 @@ public final class DrainingName {
     public static final String SUFFIX = ".rollcall-draining";
 
     /** The warning about a renamed replica that is published. */
-    public static final String LEFTOVER = "its name ends in " + SUFFIX
+    public static final String LEFTOVER = "its name in Docker ends in " + SUFFIX
             + ", so it is withdrawn as soon as another replica is healthy; deploy again, or remove the suffix with docker rename";
 
     private DrainingName() {}
