@@ -114,6 +114,7 @@ class CommandLinesTest {
         try (Console console = new Console()) {
             console.loadBalancers();
             console.register(console.self());
+            console.useOwnDocker();
             console.container("app", "-p", "80");
             for (String line : lines) {
                 console.runWell(

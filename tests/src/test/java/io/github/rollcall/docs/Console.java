@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ final class Console implements AutoCloseable {
     private final EtcdLab.Node node;
     private String self;
     private Run last;
+    private Supplier<DockerServer> docker = DockerServer::shared;
 
     Console() {
         moto = opened(Moto.start());
@@ -108,10 +110,16 @@ final class Console implements AutoCloseable {
         }
     }
 
+    /** Starts a daemon for this console, so that {@code --all} does not select the containers of other tests. */
+    void useOwnDocker() {
+        DockerServer own = opened(DockerServer.start());
+        docker = () -> own;
+    }
+
     /** Runs a container until the console is closed. */
     void container(String name, String... options) {
-        DockerServer.shared().runContainer(name, options);
-        open.push(() -> DockerServer.shared().docker("rm", "-f", name));
+        docker.get().runContainer(name, options);
+        open.push(() -> docker.get().docker("rm", "-f", name));
     }
 
     /** What has to happen so that a line is printed. @param line what it begins with */
@@ -196,7 +204,7 @@ final class Console implements AutoCloseable {
                 .on(opened(MetadataServer.of(self, "10.0.0.1")))
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString());
         tool = words.get(0).equals("etcd-presence")
-                ? tool.env("DOCKER_HOST", DockerServer.shared().host())
+                ? tool.env("DOCKER_HOST", docker.get().host())
                 : tool.aws(moto.url());
         Run run = tool.args(args.toArray(String[]::new)).start();
         open.push(run);
