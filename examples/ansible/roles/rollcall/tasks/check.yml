@@ -78,5 +78,5 @@
     - name: Stop before the restart
       ansible.builtin.fail:
         msg: >-
-          {% for error in rollcall_errors %}{{ error.item.unit }} would not start, so this host keeps its old settings:
+          {% for error in rollcall_errors %}{{ error.item.unit }} would not start, so it keeps its old settings:
           {{ error.stderr }} {{ error.stdout }} {% endfor %}
