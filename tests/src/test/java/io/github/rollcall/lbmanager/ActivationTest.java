@@ -20,9 +20,11 @@ import org.junit.jupiter.api.Test;
 class ActivationTest {
     private final ManualScheduler time = new ManualScheduler();
 
+    private Instant now = Instant.EPOCH;
+
     /** There are no keys, so the loop needs neither a reconciler nor AWS. */
     private final ReconcileLoop loop = new ReconcileLoop(
-            new KeyIndex("/p"), null, null, new ChangeHistory(), 1, time, () -> Instant.EPOCH, new SeededBackoff());
+            new KeyIndex("/p"), null, null, new ChangeHistory(), 1, time, () -> now, new SeededBackoff());
 
     private final Queue<Runnable> awaitingKeys = new ArrayDeque<>();
     private Runnable whileLoading = () -> {};
@@ -61,6 +63,18 @@ class ActivationTest {
 
         activation.deposed();
         assertThat(loop.isActive()).isFalse();
+    }
+
+    @Test
+    void eachTermStartsWhenTheLoopIsResumed() {
+        for (int second : new int[] {100, 200}) {
+            activation.elected();
+            now = Instant.ofEpochSecond(second);
+            catchUp();
+
+            assertThat(loop.activeSince()).isEqualTo(now);
+            activation.deposed();
+        }
     }
 
     @Test

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 class StepDownPolicyTest {
     private final StepDownPolicy policy = new StepDownPolicy(Duration.ofSeconds(10));
 
-    private boolean isDue(int lastRead, int now) {
+    private boolean isDue(int activeSince, int lastRead, int now) {
         return policy.isDue(
+                Instant.ofEpochSecond(activeSince),
                 Instant.ofEpochSecond(lastRead),
                 List.of(new RollcallException(ExitCode.UNAVAILABLE, "unreachable")),
                 Instant.ofEpochSecond(now));
@@ -23,29 +24,24 @@ class StepDownPolicyTest {
 
     @Test
     void aLeaderStepsDownThreeResyncsAfterItsLastRead() {
-        policy.activated(Instant.ofEpochSecond(100));
-
-        assertThat(isDue(200, 230)).isFalse();
-        assertThat(isDue(200, 231)).isTrue();
+        assertThat(isDue(100, 200, 230)).isFalse();
+        assertThat(isDue(100, 200, 231)).isTrue();
     }
 
     @Test
     void aLeaderThatHasNothingToReadStays() {
-        assertThat(policy.isDue(Instant.EPOCH, List.of(), Instant.ofEpochSecond(1_000)))
+        assertThat(policy.isDue(Instant.EPOCH, Instant.EPOCH, List.of(), Instant.ofEpochSecond(1_000)))
                 .isFalse();
     }
 
     @Test
     void theTimeDoublesWithEachTermUntilAReadSucceeds() {
-        policy.activated(Instant.ofEpochSecond(100));
-        assertThat(isDue(0, 130)).isFalse();
-        assertThat(isDue(0, 131)).isTrue();
+        assertThat(isDue(100, 0, 130)).isFalse();
+        assertThat(isDue(100, 0, 131)).isTrue();
 
-        policy.activated(Instant.ofEpochSecond(200));
-        assertThat(isDue(0, 260)).isFalse();
-        assertThat(isDue(0, 261)).isTrue();
+        assertThat(isDue(200, 0, 260)).isFalse();
+        assertThat(isDue(200, 0, 261)).isTrue();
 
-        policy.activated(Instant.ofEpochSecond(300));
-        assertThat(isDue(310, 341)).isTrue();
+        assertThat(isDue(300, 310, 341)).isTrue();
     }
 }

@@ -155,17 +155,18 @@ class LbManagerHaTest extends LbManagerScene {
         only.says("this replica cannot read AWS", 2);
 
         // The replica may already have been elected again after its last resignation.
+        // The interval starts at the previous loss, because an election can be logged after its term has begun.
         String log = only.err();
         List<Instant> times = log.substring(0, log.indexOf('\n', log.lastIndexOf("this replica cannot read AWS")))
                 .lines()
-                .filter(line -> line.contains("\"event\":\"elected as the leader\"")
-                        || line.contains("this replica cannot read AWS"))
+                .filter(line ->
+                        line.contains("\"event\":\"lost leadership\"") || line.contains("this replica cannot read AWS"))
                 .map(line -> JsonParser.parseString(line).getAsJsonObject())
                 .map(line -> Instant.parse(line.get("time").getAsString()))
                 .toList();
         assertThat(Duration.between(times.get(times.size() - 2), times.get(times.size() - 1)))
-                .as("six resyncs, and not three")
-                .isGreaterThan(Duration.ofMillis(5 * 200));
+                .as("a pause of a third of the TTL, and then six resyncs instead of three")
+                .isGreaterThan(Duration.ofMillis(1_000 + 5 * 200));
     }
 
     @Test

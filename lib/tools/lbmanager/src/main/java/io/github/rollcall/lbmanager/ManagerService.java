@@ -118,7 +118,8 @@ public final class ManagerService implements Monitored {
         LoadBalancerReconciler reconciler = new LoadBalancerReconciler(
                 desired, vanished::awaitedIn, planner, this::holdReason, store, apis::of, history, threads::nanoTime);
         loop = new ReconcileLoop(desired, reconciler, apis::of, history, balancers.concurrency, threads, clock);
-        activation = new Activation(loop, watcher::catchUp, this::loadRecords, this::activated, threads);
+        activation =
+                new Activation(loop, watcher::catchUp, this::loadRecords, () -> firstActive.complete(null), threads);
         stepDown = new StepDownPolicy(resync);
         lostKeys = new KeysLostInReset(desired);
         status = new ManagerStatus(
@@ -246,11 +247,6 @@ public final class ManagerService implements Monitored {
         return store.managed();
     }
 
-    private void activated() {
-        stepDown.activated(clock.instant());
-        firstActive.complete(null);
-    }
-
     /** Saves etcd's revision at each resync interval and at the stop. It waits for the disk, so it has its own thread. */
     private void saveRevisions() {
         try {
@@ -266,7 +262,8 @@ public final class ManagerService implements Monitored {
     private void resync() {
         if (leadership.isContested()
                 && loop.isActive()
-                && stepDown.isDue(loop.lastRead(), loop.readProblems().values(), clock.instant())) {
+                && stepDown.isDue(
+                        loop.activeSince(), loop.lastRead(), loop.readProblems().values(), clock.instant())) {
             log.warn("this replica cannot read AWS; stepping down so that another can lead");
             leadership.stepDown();
         }

@@ -61,6 +61,7 @@ public final class ReconcileLoop {
     private final Queue<CompletableFuture<Void>> awaitingSettled = new ConcurrentLinkedQueue<>();
 
     private volatile Mode mode = Mode.PAUSED;
+    private volatile Instant activeSince = Instant.EPOCH;
     private volatile Instant lastRead = Instant.EPOCH;
 
     /** Draws the random delay after a number of consecutive failures. */
@@ -120,6 +121,8 @@ public final class ReconcileLoop {
         }
         managed.keySet().forEach(this::state);
         states.forEach((id, state) -> state.takenOver(Optional.ofNullable(managed.get(id))));
+        // A thread that sees the new mode must not see the start of an earlier term.
+        activeSince = clock.instant();
         mode = Mode.ACTIVE;
         lanes().forEach(reads::add);
     }
@@ -195,6 +198,11 @@ public final class ReconcileLoop {
 
     public boolean isActive() {
         return mode == Mode.ACTIVE;
+    }
+
+    /** Returns the time at which the loop was last resumed, or the epoch. */
+    public Instant activeSince() {
+        return activeSince;
     }
 
     /** Returns the time of the last successful read of AWS by a resync, or the epoch. */

@@ -18,22 +18,18 @@ public final class StepDownPolicy {
 
     private final Duration initialPatience;
     private Duration patience;
-    private Instant activeSince = Instant.EPOCH;
 
     public StepDownPolicy(Duration resync) {
         initialPatience = DurationMath.times(resync, RESYNCS_WITHOUT_READ);
         patience = initialPatience;
     }
 
-    public synchronized void activated(Instant now) {
-        activeSince = now;
-    }
-
     /**
      * Returns true if the leader is to step down now. The patience doubles each time until a read succeeds, because no replica may
      * be able to reach AWS.
      */
-    public synchronized boolean isDue(Instant lastRead, Collection<RollcallException> readProblems, Instant now) {
+    public synchronized boolean isDue(
+            Instant activeSince, Instant lastRead, Collection<RollcallException> readProblems, Instant now) {
         boolean hasRead = lastRead.isAfter(activeSince);
         if (hasRead) {
             patience = initialPatience;
