@@ -22,17 +22,21 @@ class EtcdPathsTest {
     @TempDir
     private Path folder;
 
+    /** A drop-in that replaces the command keeps the unit's other settings. */
     @Test
-    void theShippedUnitIsRecognized() throws IOException {
-        Map<String, String> variables =
-                Files.readAllLines(ToolRunner.root().resolve("examples/systemd/etcd-in-group.service")).stream()
-                        .filter(line -> line.startsWith("Environment="))
-                        .map(line -> line.split("=", 3))
-                        .collect(Collectors.toMap(parts -> parts[1], parts -> parts[2]));
+    void onlyTheShippedCommandIsRecognized() throws IOException {
+        String unit = Files.readString(ToolRunner.root().resolve("examples/systemd/etcd-in-group.service"));
 
-        assertThat(EtcdPaths.isSandboxOfEtcd(variables)).isTrue();
-        assertThat(EtcdPaths.isSandboxOfEtcd(Map.of("NOTIFY_SOCKET", "@notify")))
-                .isFalse();
+        assertThat(EtcdPaths.isSandboxOfEtcd(variables(unit, "ExecStart=/bin/sh -c 'export ")))
+                .isTrue();
+        assertThat(EtcdPaths.isSandboxOfEtcd(variables(unit, "Environment="))).isFalse();
+    }
+
+    private static Map<String, String> variables(String unit, String lineStart) {
+        return unit.lines()
+                .filter(line -> line.startsWith(lineStart))
+                .map(line -> line.substring(lineStart.length()).split("[=;]", -1))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
     }
 
     @Test

@@ -28,7 +28,7 @@ final class EtcdPaths {
     /** This version has log rotation, and its default logger can write to a file. */
     private static final EtcdVersion NEW_LOGGER = new EtcdVersion(3, 5, 0);
 
-    /** The unit {@code etcd-in-group} sets this variable. It is not a setting for users. */
+    /** The command of {@code etcd-in-group} sets this variable, so a drop-in that replaces the command does not inherit it. */
     private static final String SHIPPED_UNIT = "ROLLCALL_UNIT_RUNS_ETCD";
 
     // These are the types of a file in its mode, as in inode(7).
