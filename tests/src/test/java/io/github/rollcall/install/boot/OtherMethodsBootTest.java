@@ -332,12 +332,20 @@ class OtherMethodsBootTest extends WebScene {
 
     @Test
     @Tag(Tier.LONG)
-    void aUsageErrorInOneJobRestoresTheOptionsOfAllJobs() throws Exception {
+    void aUsageErrorInOneJobRestoresTheOptionsOfAllJobsButNotOfAnotherTool() throws Exception {
         guest.write(
                 "/jobs.yml",
                 """
                 - hosts: all
                   tasks:
+                    - include_role: {name: /role/roles/rollcall}
+                      vars:
+                        rollcall_tool: elb-presence
+                        rollcall_unit: elb-presence@nginx
+                        rollcall_options_file: elb-presence-nginx
+                        rollcall_options: |
+                          ELB_NAME={{ balancer }}
+                          ROLLCALL_DRAIN_TIMEOUT={{ b }}
                     - include_role: {name: /role/roles/rollcall}
                       loop: [a, b]
                       loop_control: {loop_var: job}
@@ -350,21 +358,23 @@ class OtherMethodsBootTest extends WebScene {
                           CLUSTERCRON_COMMAND=/bin/true
                           CLUSTERCRON_OPTIONS=--timeout {{ lookup('vars', job) }}
                 """);
-        String play = bootForAnsible("clustercron")
+        String play = bootForAnsible("clustercron", "elb-presence")
                 .replace("/role/site.yml", "/jobs.yml")
-                .replaceFirst(" -e rollcall_options=.*", "");
+                .replace(" -e rollcall_options=ELB_NAME=", " -e balancer=");
+        guest.sh(INSTALL_NGINX);
         guest.sh(play + " -e a=1m -e b=1m");
         String before = guest.sh("cat /etc/default/clustercron-[ab]");
 
         assertFails(play + " -e a=5x -e b=2m", 2, "keeps its old settings", "5x");
 
         assertThat(guest.sh("cat /etc/default/clustercron-[ab]")).isEqualTo(before);
+        assertThat(guest.sh("cat " + SETTINGS)).contains("ROLLCALL_DRAIN_TIMEOUT=2m");
     }
 
     /** Boots the guest with Ansible, and returns the command that runs the example's play. */
-    private String bootForAnsible(String tool) throws Exception {
+    private String bootForAnsible(String... tools) throws Exception {
         assumeTrue(Files.isDirectory(Servers.unpacked("ansible-core")), "no Ansible: run tests/servers ansible-core");
-        publish(tool);
+        publish(tools);
         guest.bind(Servers.unpacked("ansible-core").resolve("usr"), "/ansible")
                 .bind(Servers.unpacked("python3-packaging").resolve("usr"), "/packaging")
                 .bind(ToolRunner.root().resolve("examples/ansible"), "/role")
@@ -373,6 +383,8 @@ class OtherMethodsBootTest extends WebScene {
                 " ",
                 List.of(
                         "export LC_ALL=C.UTF-8 ANSIBLE_NOCOLOR=1",
+                        // Python cannot write bytecode beside Ansible's files, and would compile them for each task.
+                        "PYTHONPYCACHEPREFIX=/var/cache/pyc ANSIBLE_PIPELINING=1",
                         "PYTHONPATH=/ansible/lib/python3/dist-packages:/packaging/lib/python3/dist-packages;",
                         "python3 /ansible/bin/ansible-playbook -c local -i localhost, /role/site.yml",
                         "-e ansible_python_interpreter=/usr/bin/python3 -e rollcall_url=" + url,
