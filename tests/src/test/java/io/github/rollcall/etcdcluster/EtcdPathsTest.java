@@ -27,7 +27,7 @@ class EtcdPathsTest {
     void onlyTheShippedCommandIsRecognized() throws IOException {
         String unit = Files.readString(ToolRunner.root().resolve("examples/systemd/etcd-in-group.service"));
 
-        assertThat(EtcdPaths.isSandboxOfEtcd(variables(unit, "ExecStart=/bin/sh -c 'export ")))
+        assertThat(EtcdPaths.isSandboxOfEtcd(variables(unit, "ExecStart=/bin/sh -c 'type etcd && export ")))
                 .isTrue();
         assertThat(EtcdPaths.isSandboxOfEtcd(variables(unit, "Environment="))).isFalse();
     }
@@ -35,7 +35,7 @@ class EtcdPathsTest {
     private static Map<String, String> variables(String unit, String lineStart) {
         return unit.lines()
                 .filter(line -> line.startsWith(lineStart))
-                .map(line -> line.substring(lineStart.length()).split("[=;]", -1))
+                .map(line -> line.substring(lineStart.length()).split("[= ]", -1))
                 .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
     }
 
@@ -80,13 +80,16 @@ class EtcdPathsTest {
             4 | DIR/log                    | OTHER=1                       | 0 | 1
             4 | DIR/log                    | ETCD_LOGGER=zap               | 0 | 0
             5 | DIR                        | OTHER=1                       | 1 | 0
-            5 | DIR/a/log,stderr,DIR/b/log | OTHER=1                       | 2 | 0
+            5 | DIR/a/log,stderr,DIR/b/log | OTHER=1                       | 0 | 2
+            5 | DIR/a/b/log                | OTHER=1                       | 0 | 1
+            5 | /dev/null/a,/dev/null/b    | OTHER=1                       | 2 | 0
+            5 | /dev/null/a/log            | OTHER=1                       | 1 | 0
             5 | file://DIR/log             | OTHER=1                       | 0 | 0
             5 | file://DIR/my log          | OTHER=1                       | 0 | 0
-            5 | file://DIR/a/log           | OTHER=1                       | 1 | 0
+            5 | file://DIR/a/log           | OTHER=1                       | 0 | 1
             5 | DIR/a/log                  | ETCD_CONFIG_FILE=etcd.yml     | 0 | 0
             5 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 0 | 0
-            4 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 1 | 1
+            4 | DIR/a/log                  | ETCD_ENABLE_LOG_ROTATION=true | 0 | 2
             """)
     void onlyALogThatPreventsTheStartIsAProblem(int minor, String outputs, String setting, int problems, int warnings) {
         String[] other = setting.split("=", 2);

@@ -72,7 +72,8 @@ class EtcdSettingsTest {
         try (EtcdLab lab = EtcdLab.cluster(1)) {
             await().until(() -> lab.nodes().get(0).etcdLog().contains("initial cluster version"));
             Node joiner = lab.scale(2).get(0);
-            Path file = logs.resolve("etcd/etcd.log");
+            // A regular file is in the place of the directory.
+            Path file = Files.createFile(logs.resolve("etcd")).resolve("etcd.log");
             InProcess tool = joiner.tool("--output", joiner.parameters.toString())
                     .env("PATH", EtcdLab.pathWithEtcd())
                     .env("ROLLCALL_UNIT_RUNS_ETCD", "1")
@@ -86,6 +87,7 @@ class EtcdSettingsTest {
             assertThat(check.exit()).as("%s", check).isEqualTo(78);
             assertThat(CheckReport.of(check).row("etcd paths").remedy()).contains("ReadWritePaths=" + file.getParent());
 
+            Files.delete(file.getParent());
             Files.createDirectory(file.getParent());
             Run added = tool.run();
             assertThat(added.exit()).as("%s", added).isZero();

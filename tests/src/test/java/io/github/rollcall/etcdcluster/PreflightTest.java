@@ -81,11 +81,18 @@ class PreflightTest extends ClusterScene {
     }
 
     @Test
-    void aMissingLogDirectoryPreventsAnAddition() throws IOException {
+    void aMissingLogDirectoryPreventsAnAdditionUnlessAWrapperCanCreateIt() throws IOException {
         install("etcd", "etcd Version: 3.5.16");
-        variables.put("ETCD_LOG_OUTPUTS", folder.resolve("logs/etcd.log").toString());
+        Path mount = folder.resolve("disk");
+        variables.put("ETCD_LOG_OUTPUTS", mount + "/logs/etcd/etcd.log");
+        variables.put("ROLLCALL_UNIT_RUNS_ETCD", "1");
+        try (SmallDisk disk = new SmallDisk(mount, "1m")) {
+            check(Verdict.JOIN);
+            assertThat(InProcess.logOf(() -> check(Verdict.JOIN))).contains("there is no directory");
 
-        isRefusedOnlyInOurUnit("there is no directory");
+            disk.makeReadOnly();
+            isRefusedOnlyInOurUnit("there is no directory");
+        }
     }
 
     /** Under systemd, {@code /dev/stdout} is a link to a socket. */

@@ -28,7 +28,7 @@ final class EtcdPaths {
     /** This version has log rotation, and its default logger can write to a file. */
     private static final EtcdVersion NEW_LOGGER = new EtcdVersion(3, 5, 0);
 
-    /** The command of {@code etcd-in-group} sets this variable, so a drop-in that replaces the command does not inherit it. */
+    /** The command of {@code etcd-in-group} sets this variable. An {@code Environment=} line would also apply to a user's command. */
     private static final String SHIPPED_UNIT = "ROLLCALL_UNIT_RUNS_ETCD";
 
     // These are the types of a file in its mode, as in inode(7).
@@ -58,10 +58,7 @@ final class EtcdPaths {
         return problems;
     }
 
-    /**
-     * Returns true in the shipped unit, which runs etcd directly after this tool. Elsewhere, etcd can have other mounts, and a later
-     * command can prepare a path.
-     */
+    /** Returns true if the unit's command states that etcd has this process's user and mounts. */
     static boolean isSandboxOfEtcd(Map<String, String> variables) {
         return variables.containsKey(SHIPPED_UNIT);
     }
@@ -86,6 +83,7 @@ final class EtcdPaths {
         return rotatesLog(variables, version)
                 ? List.of()
                 : logFiles(variables)
+                        .filter(file -> !canBeCreated(parent(file)))
                         .flatMap(file -> unwritableLog(file).stream())
                         .toList();
     }
@@ -98,14 +96,20 @@ final class EtcdPaths {
                     .flatMap(file -> unwritableDirectory(parent(file), "its log").stream())
                     .toList();
         }
+        // A wrapper of etcd, or a command between this tool and etcd, can create the directory.
+        List<Finding> warnings = new ArrayList<>(logFiles(variables)
+                .filter(file -> canBeCreated(parent(file)))
+                .flatMap(file -> unwritableLog(file).stream())
+                .toList());
         boolean needsZap = version.isBefore(NEW_LOGGER)
                 && logFiles(variables).findAny().isPresent()
                 && !"zap".equals(variables.get("ETCD_LOGGER"));
-        return needsZap
-                ? List.of(Finding.warning(
-                        "ETCD_LOG_OUTPUTS names a file, so etcd " + version + " does not start with its default logger",
-                        "set ETCD_LOGGER=zap, unless etcd has the flag --logger=zap"))
-                : List.of();
+        if (needsZap) {
+            warnings.add(Finding.warning(
+                    "ETCD_LOG_OUTPUTS names a file, so etcd " + version + " does not start with its default logger",
+                    "set ETCD_LOGGER=zap, unless etcd has the flag --logger=zap"));
+        }
+        return warnings;
     }
 
     private static boolean rotatesLog(Map<String, String> variables, EtcdVersion version) {
@@ -131,11 +135,21 @@ final class EtcdPaths {
         }
     }
 
-    private static Optional<Finding> unwritableDirectory(Path directory, String content) {
-        Path existing = directory.toAbsolutePath();
+    private static Path nearestExisting(Path path) {
+        Path existing = path.toAbsolutePath();
         while (!Files.exists(existing)) {
             existing = parent(existing);
         }
+        return existing;
+    }
+
+    private static boolean canBeCreated(Path directory) {
+        Path existing = nearestExisting(directory);
+        return !Files.exists(directory) && Files.isDirectory(existing) && Files.isWritable(existing);
+    }
+
+    private static Optional<Finding> unwritableDirectory(Path directory, String content) {
+        Path existing = nearestExisting(directory);
         return Files.isWritable(existing)
                 ? Optional.empty()
                 : Optional.of(Finding.warning(
