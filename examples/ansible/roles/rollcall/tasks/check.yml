@@ -29,7 +29,9 @@
   when: rollcall_checks is failed
   vars:
     rollcall_errors: "{{ rollcall_checks.results | select('failed') | list }}"
-    rollcall_commands: "{{ rollcall_errors | map(attribute='item.command') | list }}"
+    # The failed play restarts no unit. If a pending change remained, the next play would not see it, and would not restart the unit.
+    rollcall_pending: "{{ rollcall_checks.results | selectattr('item.awaits_restart') | list }}"
+    rollcall_commands: "{{ (rollcall_errors + rollcall_pending) | map(attribute='item.command') | list }}"
     # The valid changes of the same tool are undone too, because they can need the new version.
     rollcall_undone: "{{ rollcall_checks.results | map(attribute='item') | selectattr('command', 'in', rollcall_commands) | list }}"
   block:

@@ -123,6 +123,7 @@
         rollcall_change:
           unit: "{{ rollcall_unit }}"
           command: "/usr/local/bin/{{ rollcall_tool }}"
+          awaits_restart: "{{ rollcall_restart | bool and rollcall_state.stdout == 'active' and not rollcall_unit.endswith('.timer') }}"
           options_file: "/etc/default/{{ rollcall_options_file }}"
           has_new_options: "{{ rollcall_new_options.changed | default(false) }}"
           had_options: "{{ rollcall_options_found.stat.exists | default(true) }}"

@@ -332,7 +332,7 @@ class OtherMethodsBootTest extends WebScene {
 
     @Test
     @Tag(Tier.LONG)
-    void aUsageErrorInOneJobRestoresTheOptionsOfAllJobsButNotOfAnotherTool() throws Exception {
+    void aUsageErrorInOneJobRestoresAllJobsAndEachToolThatAwaitsARestart() throws Exception {
         guest.write(
                 "/jobs.yml",
                 """
@@ -363,11 +363,18 @@ class OtherMethodsBootTest extends WebScene {
                 .replace(" -e rollcall_options=ELB_NAME=", " -e balancer=");
         guest.sh(INSTALL_NGINX);
         guest.sh(play + " -e a=1m -e b=1m");
+        awaitInService();
         String before = guest.sh("cat /etc/default/clustercron-[ab]");
 
         assertFails(play + " -e a=5x -e b=2m", 2, "keeps its old settings", "5x");
 
         assertThat(guest.sh("cat /etc/default/clustercron-[ab]")).isEqualTo(before);
+        // Otherwise the next play would find no change, and would never restart this unit.
+        assertThat(guest.sh("cat " + SETTINGS)).contains("ROLLCALL_DRAIN_TIMEOUT=1m");
+
+        // The play starts a stopped unit before the check, so its new options are already in use.
+        guest.sh("systemctl stop " + UNIT);
+        assertFails(play + " -e a=5x -e b=2m", 2, "keeps its old settings", "5x");
         assertThat(guest.sh("cat " + SETTINGS)).contains("ROLLCALL_DRAIN_TIMEOUT=2m");
     }
 
