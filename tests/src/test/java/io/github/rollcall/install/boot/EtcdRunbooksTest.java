@@ -145,19 +145,17 @@ class EtcdRunbooksTest extends GuideScene {
     }
 
     @Test
-    void theNameKeepsRestartingNodesAndLosesTerminatedNodes() throws Exception {
+    void theNameHasOnlyRunningNodesDuringRestartsAndARefresh() throws Exception {
         loadVariables = "set -a; . /etc/default/etcd-in-group\n";
         List<Instance> founders = fleet.instances();
         onEachNode("sed -i s,s3://,s3:/, /etc/default/etcd-in-group");
         for (Guest node : nodes) {
             node.sh("systemctl stop etcd-in-group");
-            first.eventually(
-                    "lbmanager has seen the stop",
-                    () -> isRemovalHeldBack() || moto.addresses(zone, DNS_NAME).size() < 3);
-            assertThat(moto.addresses(zone, DNS_NAME)).hasSize(3);
+            awaitAddresses(nodes.stream().filter(other -> !other.equals(node)).toList());
             node.sh("systemctl start etcd-in-group");
             node.awaitActive("lbmanager-announce@etcd-in-group");
-            first.eventually("the cause of the alert is over", () -> !isRemovalHeldBack());
+            awaitAddresses(nodes);
+            first.eventually("no removal is held back", () -> !isRemovalHeldBack());
         }
         onEachNode("sed -i s,s3:/,s3://, /etc/default/etcd-in-group");
 
@@ -225,10 +223,14 @@ class EtcdRunbooksTest extends GuideScene {
     private List<Guest> awaitNodes(int size) throws Exception {
         List<Guest> guests = fleet.inService().stream().map(Instance::guest).toList();
         assertThat(guests).hasSize(size);
+        awaitAddresses(guests);
+        return guests;
+    }
+
+    private void awaitAddresses(List<Guest> guests) {
         Set<String> addresses = guests.stream().map(Guest::address).collect(Collectors.toSet());
         guests.get(0).eventually(DNS_NAME + " has " + addresses, () -> Set.copyOf(moto.addresses(zone, DNS_NAME))
                 .equals(addresses));
-        return guests;
     }
 
     private void awaitHealth(String command) {
