@@ -1,60 +1,75 @@
 ---
-# The first four handlers have no name. Of several handlers with one name, Ansible runs only that of the role's last use, and
-# skips it on a host where that use has a false condition.
+# Of several handlers with one name, Ansible runs only the last, so your own "Restart the unit" replaces the role's. Ansible skips
+# a handler on a host where its use of the role has a false condition. The handlers without a name therefore run for each use.
 
-# The role itself notifies "Restart the unit" only further down, so this notification comes from your own task.
+# Unless the role has already notified "Restart the unit", this notification comes from your own task.
 - listen:
     - Restart the unit
     - "rollcall : Restart the unit"
   ansible.builtin.set_fact:
     rollcall_requested: true
-  when: rollcall_handled | default([]) | length == 0
+  when: not rollcall_notified | default(false)
 
 # The check is in a handler, because tasks after the role can complete the settings.
 - listen: Apply the changes of Rollcall
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/apply.yml"
   when: rollcall_uses | default([]) | length > 0
 
-# Waits until the units are ready, which is when an instance is in service, and only then goes on to the next host.
-# In an included file, the throttle would have no effect with the strategy "free".
+- listen: Apply the changes of Rollcall
+  ansible.builtin.set_fact:
+    rollcall_notified: true
+  when: rollcall_affected | length > 0 and not rollcall_notified
+  changed_when: true
+  notify: Restart the unit
+
+- name: Note that the last use of the role applies to this host
+  ansible.builtin.set_fact:
+    rollcall_has_restart_handler: true
+
+# If Ansible will skip "Restart the unit", the host's own last use restarts the units.
 - listen: Apply the changes of Rollcall
   ansible.builtin.systemd:
     name: "{{ rollcall_changed_unit }}"
     state: restarted
-  loop: "{{ rollcall_affected | default([]) | selectattr('restarts') | map(attribute='unit') | unique | list }}"
+  loop: "{{ rollcall_affected | selectattr('restarts') | map(attribute='unit') | unique | list }}"
   loop_control:
     loop_var: rollcall_changed_unit
+  throttle: 1
+  async: "{{ 0 if ansible_check_mode else 1800 }}"
+  poll: 5
+  when: not rollcall_has_restart_handler and rollcall_unit | default('') == rollcall_last_unit
+
+- listen: Apply the changes of Rollcall
+  ansible.builtin.set_fact:
+    rollcall_handled: "{{ rollcall_handled + rollcall_affected | map(attribute='unit') | list }}"
+    rollcall_affected: []
+  when: not rollcall_has_restart_handler and rollcall_unit | default('') == rollcall_last_unit
+
+# Waits until the units are ready, which is when an instance is in service, and only then goes on to the next host.
+# If your own task notifies this handler, it also restarts the unit of the role's last use.
+- name: Restart the unit
+  ansible.builtin.systemd:
+    name: "{{ rollcall_changed_unit }}"
+    state: restarted
+  loop: >-
+    {{ (rollcall_affected | default([]) | selectattr('restarts') | map(attribute='unit') | list
+    + ([rollcall_unit] if rollcall_restarts_on_request | bool else [])) | unique | list }}
+  loop_control:
+    loop_var: rollcall_changed_unit
+  vars:
+    # A unit that this play has started already runs the new version.
+    rollcall_restarts_on_request: >-
+      {{ (rollcall_requested | default(false) or not rollcall_notified | default(false))
+      and rollcall_restart | bool and rollcall_unit | length > 0 and rollcall_unit not in rollcall_handled | default([])
+      and rollcall_before.status.ActiveState | default('inactive') not in ['inactive', 'failed'] }}
+  # In an included file, the throttle would have no effect with the strategy "free".
   throttle: 1
   # The task fails if the instance is not in service within this time. With --take-turns, the restart can first wait 11 minutes.
   async: "{{ 0 if ansible_check_mode else 1800 }}"
   poll: 5
 
-# The play's own handlers can listen to "Restart the unit".
-- listen: Apply the changes of Rollcall
-  ansible.builtin.set_fact:
-    rollcall_handled: "{{ rollcall_affected | map(attribute='unit') | list }}"
-    rollcall_affected: []
-  when: rollcall_affected | default([]) | length > 0
-  changed_when: true
-  notify:
-    - Restart the unit
-    - Allow the next restart
-
-# Your own tasks can notify this handler. It restarts the unit of the role's last use.
-- name: Restart the unit
-  ansible.builtin.systemd:
-    name: "{{ rollcall_unit }}"
-    state: restarted
-  throttle: 1
-  async: "{{ 0 if ansible_check_mode else 1800 }}"
-  poll: 5
-  when:
-    - rollcall_restart | bool and rollcall_unit | length > 0
-    - rollcall_requested | default(false) or rollcall_handled | default([]) | length == 0
-    - rollcall_unit not in rollcall_handled | default([])
-    # A unit that this play has started already runs the new version.
-    - rollcall_before.status.ActiveState | default('inactive') not in ['inactive', 'failed']
-
 - name: Allow the next restart
   ansible.builtin.set_fact:
+    rollcall_affected: []
     rollcall_handled: []
+    rollcall_notified: false

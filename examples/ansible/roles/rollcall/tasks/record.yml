@@ -50,9 +50,13 @@
     rollcall_changed_files: "{{ rollcall_all_changes }}"
     rollcall_covered: "{{ rollcall_covered | default({}) | combine({rollcall_unit: rollcall_all_changes | length}) }}"
     rollcall_uses: "{{ rollcall_uses | default([]) + [rollcall_use] }}"
-    # The handlers set these two facts, and an earlier flush may have left them set.
-    rollcall_requested: false
+    rollcall_last_unit: "{{ rollcall_unit }}"
+    # The handlers set these facts, and an earlier flush may have left them set.
+    rollcall_affected: []
     rollcall_handled: []
+    rollcall_has_restart_handler: false
+    rollcall_notified: false
+    rollcall_requested: false
   no_log: true
 
 - name: Request a check and a restart if a file of the unit has changed
@@ -60,4 +64,29 @@
     msg: "the files of {{ rollcall_unit or rollcall_tool }} have changed"
   when: rollcall_changed_files[rollcall_uses[-1].covered | int:] | intersect(rollcall_uses[-1].files) | length > 0
   changed_when: true
-  notify: Apply the changes of Rollcall
+  notify:
+    - Apply the changes of Rollcall
+    - Note that the last use of the role applies to this host
+    - Allow the next restart
+
+# A notification from a handler reaches an earlier listener only at the next flush, and the play may have none. A notification
+# from a task looks like your own, and would restart the unchanged unit of a later use. It is safe if no other unit is running.
+- name: List the running units of Rollcall
+  ansible.builtin.command:
+    argv: [systemctl, list-units, --plain, --no-legend, --full, "--type=service,timer", "--state=active,activating", --,
+           "{{ rollcall_tool }}*", "clustercron*", "elb-presence*", "etcd-*", "lbmanager*"]
+  register: rollcall_running
+  when: rollcall_uses[-1].has_new_command or rollcall_uses[-1].has_new_unit or rollcall_uses[-1].has_new_options
+  check_mode: false
+  changed_when: false
+  # An image build may have no systemd.
+  failed_when: false
+
+- name: Notify the restart at once if the host has no other unit
+  ansible.builtin.set_fact:
+    rollcall_notified: true
+  when:
+    - rollcall_running.stdout_lines is defined
+    - rollcall_running.stdout_lines | map('regex_replace', ' .*', '') | difference([rollcall_unit, rollcall_unit ~ '.service']) | length == 0
+  changed_when: true
+  notify: Restart the unit

@@ -21,11 +21,14 @@ import org.junit.jupiter.api.Test;
  */
 @Tag(Tier.LONG)
 class AnsibleRoleBootTest extends BootScene {
-    /** A unit records each start. {@code BAD} is a usage error in both versions, and {@code NEW} is one in version 1. */
+    /**
+     * A unit records each start. {@code BAD} is a usage error in both versions, and {@code NEW} is one in version 1. The role
+     * recognises another tool's unit by its name, so the second tool has the prefix of a real one.
+     */
     private static final String BUNDLES =
             """
             mkdir /bundles /noexec; mount -t tmpfs -o noexec none /noexec; cd /bundles; touch /run/events
-            for tool in one two; do for version in 1 2; do
+            for tool in one etcd-two; do for version in 1 2; do
               home=$tool-$version
               mkdir -p $home/bin $home/lib/systemd/system $home/share/man/man1 $home/share/bash-completion/completions
               touch $home/share/man/man1/$tool.1 $home/share/bash-completion/completions/$tool
@@ -172,11 +175,12 @@ class AnsibleRoleBootTest extends BootScene {
     @Test
     void onlyTheChangedUnitOfTwoToolsRestarts() {
         installed("one@a", 1, "A=1");
-        installed("two@b", 1, "B=1");
+        installed("etcd-two@b", 1, "B=1");
 
-        assertResult(play("", "  roles:\n", use("one@a", 1, "A=2"), use("two@b", 1, "B=1")), 0, "one@a");
+        assertResult(play("", "  roles:\n", use("one@a", 1, "A=2"), use("etcd-two@b", 1, "B=1")), 0, "one@a");
         // The last use is for other hosts.
-        assertResult(play("", "  roles:\n", use("one@a", 1, "A=3"), use("two@b", 1, "B=2", "when: false")), 0, "one@a");
+        assertResult(
+                play("", "  roles:\n", use("one@a", 1, "A=3"), use("etcd-two@b", 1, "B=2", "when: false")), 0, "one@a");
     }
 
     @Test
@@ -203,7 +207,10 @@ class AnsibleRoleBootTest extends BootScene {
         installed("one@a", 1, "A=1");
 
         assertResult(
-                play("", "  roles:\n", use("one@a", 1, ""), use("two@shared-a", 1, "A=2")), 0, "two@shared-a", "one@a");
+                play("", "  roles:\n", use("one@a", 1, ""), use("etcd-two@shared-a", 1, "A=2")),
+                0,
+                "etcd-two@shared-a",
+                "one@a");
     }
 
     @Test
@@ -229,16 +236,42 @@ class AnsibleRoleBootTest extends BootScene {
     }
 
     @Test
-    void theUsersOwnHandlerCanReplaceTheRestart() {
+    void aHandlerWithTheSameNameReplacesEveryRestart() {
         installed("one@a", 1, "A=1");
-        installed("two@b", 1, "B=1");
+        String handlers = "  handlers: [{name: Restart the unit, shell: echo own >>/run/events}]\n";
+
+        assertResult(play("", "  roles:\n", use("one@a", 1, "A=2"), handlers), 0, "own");
+
+        installed("etcd-two@b", 1, "B=1");
+        assertResult(play("", "  roles:\n", use("one@a", 1, "A=3"), use("etcd-two@b", 1, "B=1"), handlers), 0, "own");
+    }
+
+    @Test
+    void aListenerRunsIfTheRoleIsIncludedLast() {
+        installed("one@a", 1, "A=1");
+
+        assertResult(
+                play(
+                        "",
+                        "  post_tasks:\n",
+                        included(use("one@a", 1, "A=2")),
+                        "  handlers: [{name: own, listen: Restart the unit, shell: echo own >>/run/events}]\n"),
+                0,
+                "own",
+                "one@a");
+    }
+
+    @Test
+    void aListenerRunsEvenIfTheRoleRestartsNothing() {
+        installed("one@a", 1, "A=1");
+        installed("etcd-two@b", 1, "B=1");
 
         assertResult(
                 play(
                         "",
                         "  roles:\n",
                         use("one@a", 1, "A=2", "rollcall_restart: false"),
-                        use("two@b", 1, "B=1"),
+                        use("etcd-two@b", 1, "B=1"),
                         "  handlers: [{name: own, listen: Restart the unit, shell: echo own >>/run/events}]\n"),
                 0,
                 "own");
@@ -348,7 +381,7 @@ class AnsibleRoleBootTest extends BootScene {
         assertResult(options, 0);
         assertThat(options.out()).contains("+A=2", "[first] => (item=one@a)", "[second] => (item=one@a)");
 
-        Run versions = play("--check", "  roles:\n", use("one@a", 2, "A=1"), use("two@b", 1, "B=1"));
+        Run versions = play("--check", "  roles:\n", use("one@a", 2, "A=1"), use("etcd-two@b", 1, "B=1"));
         assertResult(versions, 0);
         assertThat(versions.out()).contains("changed: [first] => (item=one@a)");
         assertThat(guest.sh(state)).isEqualTo(before);
