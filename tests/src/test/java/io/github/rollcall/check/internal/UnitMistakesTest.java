@@ -250,6 +250,35 @@ class UnitMistakesTest implements Systemd {
         assertThat(report.exit()).isZero();
     }
 
+    /** With the order that the remedy adds, systemd would not start one of the units at boot. */
+    @Test
+    void theRemedyForComposeNamesAnOrderThatWouldCloseACycle() {
+        String unit = "etcd-presence.service";
+        installedDropIn = "[Service]|EnvironmentFile=";
+        shown.put(unit, Map.of("LoadState", "loaded", "Before", "shutdown.target edge.target"));
+        shown.put("edge.target", Map.of("Before", "proxy.service"));
+        shown.put("proxy.service", Map.of("Before", "shop.service edge.target"));
+        shown.put(
+                "shop.service",
+                Map.of(
+                        "ActiveState",
+                        "active",
+                        "ExecStop",
+                        "docker compose down",
+                        "After",
+                        "docker.service proxy.service"));
+        ToolDefaults tool = new ToolDefaults(new CommandLine(InProcess.tool("etcd-presence")).getCommandSpec());
+
+        Report report = UnitCheck.of(
+                unit, tool, this, (command, errors) -> new UnitCheck.Output(0, output(command, "--linger 30s")));
+
+        assertThat(report.rows())
+                .filteredOn(row -> row.check().equals("shutdown order"))
+                .singleElement()
+                .satisfies(row -> assertThat(row.finding().remedy())
+                        .containsSubsequence("can start before proxy.service,", "remove", "add Before=" + unit));
+    }
+
     /** Returns what a command prints for {@code elb-presence@} with these options. */
     private static String output(List<String> command, String options) {
         if (command.contains("timespan")) {

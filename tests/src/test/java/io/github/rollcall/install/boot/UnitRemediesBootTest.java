@@ -156,11 +156,17 @@ class UnitRemediesBootTest extends WebScene {
                 .write(
                         "/etc/systemd/system/blog.service",
                         "[Unit]\nAfter=etcd-presence.service\n[Service]\nExecStart=docker compose up\n")
+                .write(
+                        "/etc/systemd/system/proxy.service",
+                        "[Unit]\nAfter=etcd-presence.service\n[Service]\nExecStart=sleep infinity\n")
+                .write(
+                        "/etc/systemd/system/wiki.service",
+                        "[Unit]\nAfter=proxy.service\n[Service]\nExecStart=docker compose up\n")
                 .boot()
-                .sh("groupadd docker; systemctl start shop blog");
+                .sh("groupadd docker; systemctl start shop blog wiki");
 
         List<CheckReport.Row> rows = shutdownOrder();
-        assertThat(rows).hasSize(2);
+        assertThat(rows).hasSize(3);
         for (CheckReport.Row row : rows) {
             String unit = find("\\w+(?=\\.service$)", row.remedy());
             if (row.remedy().contains("remove its order after")) {
@@ -172,6 +178,7 @@ class UnitRemediesBootTest extends WebScene {
         assertThat(shutdownOrder()).isEmpty();
         assertThat(guest.sh("systemctl show -p After etcd-presence")).contains("shop.service", "blog.service");
         assertThat(guest.sh("systemctl show -p Before etcd-presence")).doesNotContain("shop.service", "blog.service");
+        assertThat(guest.sh("systemctl show -p After wiki")).doesNotContain("proxy.service");
     }
 
     private List<CheckReport.Row> shutdownOrder() {

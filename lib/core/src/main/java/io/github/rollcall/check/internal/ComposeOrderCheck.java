@@ -3,7 +3,9 @@ package io.github.rollcall.check.internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks that a unit that runs Compose keeps its containers running while etcd-presence lingers at shutdown. Pure. */
@@ -22,21 +24,27 @@ final class ComposeOrderCheck {
      * Returns a warning if systemd can stop the containers of another service too early.
      *
      * @param presence the full name of the unit that runs etcd-presence
+     * @param later that unit, and the units that are ordered after it, directly or through other units
      * @param other the properties of the other service
      */
-    static Optional<Finding> of(String presence, Map<String, String> other) {
-        if (!"active".equals(other.get("ActiveState")) || !stopsContainers(other) || lists(other, "Before", presence)) {
+    static Optional<Finding> of(String presence, Set<String> later, Map<String, String> other) {
+        if (!"active".equals(other.get("ActiveState"))
+                || !stopsContainers(other)
+                || units(other, "Before").contains(presence)) {
             return Optional.empty();
         }
         String name = other.getOrDefault("Id", "");
-        // With both orders, systemd would break the cycle by not starting one of the units.
-        String step = lists(other, "After", presence)
-                ? "remove its order after " + presence + " from the file that has it (see systemctl cat), and then add"
-                : "add";
+        // With one of these orders and the new one, systemd would break the cycle by not starting one of the units.
+        String obstacles =
+                units(other, "After").stream().filter(later::contains).sorted().collect(Collectors.joining(" and "));
+        String step = obstacles.isEmpty()
+                ? ", add"
+                : " and they can start before " + obstacles + ", remove its order after " + obstacles
+                        + " from the file that has it (see systemctl cat), and then add";
         return Optional.of(Finding.warning(
                 name + " runs Compose and is not ordered before " + presence
                         + ", so a shutdown stops its containers while requests still arrive",
-                "if etcd-presence publishes these containers, " + step + " Before=" + presence
+                "if etcd-presence publishes these containers" + step + " Before=" + presence
                         + " to [Unit] with systemctl edit " + name));
     }
 
@@ -49,7 +57,7 @@ final class ComposeOrderCheck {
                 || STOPS.matcher(unit.getOrDefault("ExecStopPost", "")).find();
     }
 
-    private static boolean lists(Map<String, String> unit, String property, String name) {
-        return List.of(unit.getOrDefault(property, "").split(" ", -1)).contains(name);
+    private static List<String> units(Map<String, String> unit, String property) {
+        return List.of(unit.getOrDefault(property, "").split(" ", -1));
     }
 }

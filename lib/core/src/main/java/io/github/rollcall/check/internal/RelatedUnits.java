@@ -5,9 +5,11 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Printable;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -62,12 +64,20 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
     List<Row> composeUnits() {
         String check = "shutdown order";
         try {
+            Set<String> later = new HashSet<>();
+            addWithSuccessors(service.name(), later);
             return systemd.showServices(ComposeOrderCheck.PROPERTIES).stream()
-                    .flatMap(other -> ComposeOrderCheck.of(service.name(), other).stream())
+                    .flatMap(other -> ComposeOrderCheck.of(service.name(), later, other).stream())
                     .map(warning -> new Row(check, warning))
                     .toList();
         } catch (RollcallException e) {
             return List.of(new Row(check, Finding.notChecked(e.problem())));
+        }
+    }
+
+    private void addWithSuccessors(String name, Set<String> found) {
+        if (found.add(name)) {
+            units(systemd.show(name, "Before"), "Before").forEach(next -> addWithSuccessors(next, found));
         }
     }
 
