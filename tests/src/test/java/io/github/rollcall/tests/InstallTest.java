@@ -436,12 +436,16 @@ class InstallTest {
     @Test
     void anotherFolderKeepsAProgramThatIsStillNeeded() throws IOException {
         Path foreign = Files.writeString(Files.createDirectories(bin(folder)).resolve("one"), "#!/bin/sh\n");
-        assertThat(installSmall("one").err()).containsSubsequence("choose another --to", "if Rollcall should replace");
+        Path page = Files.writeString(
+                Files.createDirectories(folder.resolve("share/man/man1")).resolve("one.1"), "its page");
+        assertThat(installSmall("one").err())
+                .containsSubsequence("--to under another prefix", "if Rollcall should replace");
 
         ToolRun run = install("one", "--from", small.toString(), "--to", folder + "/other/bin");
 
         assertThat(run.exit()).as("%s", run).isZero();
         assertThat(foreign).hasContent("#!/bin/sh");
+        assertThat(page).hasContent("its page");
     }
 
     @Test

@@ -198,7 +198,7 @@ public final class Installer {
             throw new RollcallException(
                     ExitCode.CONFIG,
                     command
-                            + " exists and was not installed by Rollcall; choose another --to, or move that program if Rollcall should replace it");
+                            + " exists and was not installed by Rollcall; choose a --to under another prefix, such as /opt/rollcall/bin, or move that program if Rollcall should replace it");
         }
         return lib.resolve(versions(tool)).resolve("0");
     }
