@@ -27,3 +27,4 @@
       ansible.builtin.include_role:
         name: rollcall
         tasks_from: verify
+        handlers_from: verify

@@ -53,14 +53,16 @@
     state: restarted
   loop: >-
     {{ (rollcall_affected | default([]) | selectattr('restarts') | map(attribute='unit') | list
-    + ([rollcall_unit] if rollcall_restarts_on_request | bool else [])) | unique | list }}
+    + ([rollcall_unit] if rollcall_restarts_on_request | bool else [])) | unique | reject('in', rollcall_excluded) | list }}
   loop_control:
     loop_var: rollcall_changed_unit
   vars:
+    # A task after the role can have changed the setting.
+    rollcall_excluded: "{{ [] if rollcall_restart | bool else [rollcall_unit] }}"
     # A unit that this play has started already runs the new version.
     rollcall_restarts_on_request: >-
       {{ (rollcall_requested | default(false) or not rollcall_notified | default(false))
-      and rollcall_restart | bool and rollcall_unit | length > 0 and rollcall_unit not in rollcall_handled | default([])
+      and rollcall_unit | length > 0 and rollcall_unit not in rollcall_handled | default([])
       and rollcall_before.status.ActiveState | default('inactive') not in ['inactive', 'failed'] }}
   # In an included file, the throttle would have no effect with the strategy "free".
   throttle: 1

@@ -49,7 +49,14 @@
   ansible.builtin.set_fact:
     rollcall_changed_files: "{{ rollcall_all_changes }}"
     rollcall_covered: "{{ rollcall_covered | default({}) | combine({rollcall_unit: rollcall_all_changes | length}) }}"
-    rollcall_uses: "{{ rollcall_uses | default([]) + [rollcall_use] }}"
+    # A use with rollcall_restart: false also overrules the earlier uses of its unit, which can be from an earlier play.
+    rollcall_uses: >-
+      {%- set uses = [] -%}
+      {%- for use in rollcall_uses | default([]) -%}
+      {%- set is_overruled = use.unit == rollcall_unit and not rollcall_restart | bool -%}
+      {%- set _ = uses.append(use | combine({'restarts': false, 'awaits_restart': false} if is_overruled else {})) -%}
+      {%- endfor -%}
+      {{ uses + [rollcall_use] }}
     rollcall_last_unit: "{{ rollcall_unit }}"
     # The handlers set these facts, and an earlier flush may have left them set.
     rollcall_affected: []
@@ -74,7 +81,7 @@
 - name: List the running units of Rollcall
   ansible.builtin.command:
     argv: [systemctl, list-units, --plain, --no-legend, --full, "--type=service,timer", "--state=active,activating", --,
-           "{{ rollcall_tool }}*", "clustercron*", "elb-presence*", "etcd-*", "lbmanager*"]
+           "{{ rollcall_tool }}*", "clustercron*", "*-presence*", "etcd-*", "lbmanager*"]
   register: rollcall_running
   when: rollcall_uses[-1].has_new_command or rollcall_uses[-1].has_new_unit or rollcall_uses[-1].has_new_options
   check_mode: false

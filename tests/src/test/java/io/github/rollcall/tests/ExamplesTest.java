@@ -70,6 +70,20 @@ class ExamplesTest extends ElbPresenceScene {
                 .doesNotContain(".m2", "/opt/", "CacheDirectory", "git");
     }
 
+    /** If the role missed a running unit, a change of another unit could restart it. */
+    @ParameterizedTest
+    @MethodSource("units")
+    void theAnsibleRoleRecognisesTheUnit(Path unit) throws IOException {
+        String task = Files.readString(EXAMPLES.resolve("ansible/roles/rollcall/tasks/record.yml"));
+        List<String> patterns = Pattern.compile("\"([a-z*-]+\\*)\"")
+                .matcher(task.substring(task.indexOf("list-units")))
+                .results()
+                .map(pattern -> pattern.group(1).replace("*", ".*"))
+                .toList();
+
+        assertThat(patterns).anyMatch(unit.getFileName().toString()::matches);
+    }
+
     /** A copy without what is forgiven: that the programs are not installed here. */
     private Path copy(Path unit) throws IOException {
         String text = Files.readString(unit).replaceAll("(?m)^(Exec[A-Za-z]+=[-+!@]*)/\\S+", "$1/bin/true");

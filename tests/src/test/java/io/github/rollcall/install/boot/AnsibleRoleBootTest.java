@@ -61,7 +61,7 @@ class AnsibleRoleBootTest extends BootScene {
     private static final String VERIFY =
             """
                 - meta: flush_handlers
-                - include_role: {name: rollcall, tasks_from: verify}
+                - include_role: {name: rollcall, tasks_from: verify, handlers_from: verify}
             """;
 
     private Guest guest;
@@ -275,6 +275,24 @@ class AnsibleRoleBootTest extends BootScene {
                         "  handlers: [{name: own, listen: Restart the unit, shell: echo own >>/run/events}]\n"),
                 0,
                 "own");
+    }
+
+    @Test
+    void aUnitsLatestSettingCanPreventItsRestart() {
+        installed("one@a", 1, "A=1");
+        installed("one@b", 1, "B=1");
+
+        Run run = play(
+                "",
+                "  roles:\n",
+                use("one@a", 1, "A=1"),
+                "- hosts: all\n  gather_facts: false\n  roles:\n",
+                use("one@a", 2, "A=1", "rollcall_restart: false"),
+                use("one@b", 2, "B=1"),
+                "  tasks: [set_fact: {rollcall_restart: false}]\n");
+
+        assertResult(run, 0);
+        assertThat(guest.sh("readlink /usr/local/bin/one")).contains("one-2");
     }
 
     @Test
