@@ -130,12 +130,15 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     @Tag("servers")
     void aLiveServiceIsAdoptedAndDeployedWithoutLosingARequest() throws IOException {
         started(daemonOptions());
-        up("ports: !override ['3000:80'], labels: !reset {}, healthcheck: {disable: true}");
+        // On Compose 2.26.1, --wait fails if the health check is disabled.
+        shop.override("ports: !override ['3000:80'], labels: !reset {}, healthcheck: {disable: true}");
+        shop.compose("up", "--detach");
         String key = path + "/" + API + "/multiple/i-1:3000";
         etcd().put(key, "");
         Traffic traffic = traffic();
         ComposeProject.buildImage(daemon, folder, "second");
-        assertRefused(FAST + ", post_start: [{command: touch /hooked}]", "--adopt");
+        boolean hasHooks = !ComposeProject.isOfDebian13();
+        assertRefused(FAST + (hasHooks ? ", post_start: [{command: touch /hooked}]" : ""), "--adopt");
 
         Run adoption = deploying("--adopt").says("etcdctl del " + key);
         assertThat(ToolRunner.command(
@@ -149,7 +152,9 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                 .isZero();
         exits(0, adoption);
         assertThat(adoption.err()).contains("these replicas are deregistered");
-        daemon.docker("exec", "shop-api-2", "rm", "/hooked");
+        if (hasHooks) {
+            daemon.docker("exec", "shop-api-2", "rm", "/hooked");
+        }
         ComposeProject.buildImage(daemon, folder, "third");
         shop.compose("run", "--detach", "--name", "migration", "api");
         exits(0, deploying("--replicas", "2"));
