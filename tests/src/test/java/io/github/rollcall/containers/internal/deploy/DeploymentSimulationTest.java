@@ -325,6 +325,60 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void aSignalDuringTheLastReadingRemovesNoReplica() {
+        List<String> steps = new ArrayList<>();
+        try (SimulatedHost twin = new SimulatedHost(1, 2)) {
+            twin.atEachStep = steps::add;
+            assertThat(twin.deploy("")).isZero();
+        }
+        AtomicInteger stepsBeforeRemoval = new AtomicInteger(steps.indexOf("remove"));
+        host.atEachStep = step -> {
+            if (stepsBeforeRemoval.decrementAndGet() == 0) {
+                host.shutdown.request("SIGINT");
+            }
+        };
+
+        assertDeploys("", 75, 1, 2, 3, 4);
+
+        assertThat(host.log).containsSubsequence("deregistered; waiting", "interrupted");
+    }
+
+    @Test
+    void nothingIsCreatedUntilAnotherDeploymentHasEnded() {
+        host.isLocked = true;
+        assertDeploys("", 75, 1, 2);
+        assertThat(host.log).contains("timed out: busy").doesNotContain("creating");
+
+        host.time.after(Duration.ofMinutes(1), () -> host.isLocked = false);
+        assertDeploys("", 0, 3, 4);
+        assertThat(host.log).containsSubsequence("waiting: busy", "creating the new replicas count=2");
+    }
+
+    @Test
+    void aRollbackAnnouncesAReplicaThatAnEarlierRunHadWithdrawn() {
+        host.containers.get(0).name += DrainingName.SUFFIX;
+        host.settle();
+        host.afterStart = one -> reject(host, one);
+
+        assertDeploys("", 75, 1, 2);
+
+        host.settle();
+        assertThat(host.containers).allMatch(SimulatedHost.Container::serves);
+    }
+
+    @Test
+    void aRollbackThatCannotDeregisterKeepsAllReplicasWithTheirNames() {
+        host.canDeregister = false;
+        host.afterStart = one -> reject(host, one);
+
+        assertDeploys("", 75, 1, 2, 3, 4);
+
+        assertThat(host.log)
+                .containsSubsequence(
+                        "withdrawing replicas=api-3,api-4", "cannot roll back", "all remaining replicas were kept");
+    }
+
+    @Test
     void aWaitOutlastsATimeoutOfDocker() {
         host.time.after(Duration.ofSeconds(20), () -> afterFirst("read", () -> inject(Fault.DOCKER_ERROR, host)));
 
@@ -356,6 +410,7 @@ class DeploymentSimulationTest {
         host.containers.forEach(one -> one.state = Replica.State.STOPPED);
         host.afterStart = one -> one.state = Replica.State.STOPPED;
         assertDeploys("", 75, 3, 4);
+        assertThat(host.log).contains("because the service has no others");
 
         host.afterStart = one -> {};
         assertDeploys("", 0, 5, 6);

@@ -101,6 +101,7 @@ class TakeoverTest {
                     """
             'HostConfig': {'NetworkMode': 'container:ID'}                         | false | refusal: if front does not need localhost
             'HostConfig': {'PidMode': 'container:ID'}                             | false | refusal: would be killed
+            'HostConfig': {'PidMode': 'container:0123456789ab'}                   | false | refusal: would be killed
             'HostConfig': {'PidMode': 'container:other', 'IpcMode': 'host'}       | false |
             'HostConfig': {'IpcMode': 'container:ID'}                             | false | warning: IPC namespace
             'HostConfig': {'VolumesFrom': ['ID:ro']}                              | false | warning: keeps the volumes
