@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,11 @@ class LeasedKeysRulesTest extends SimulatedEtcd {
             public boolean isOptional(String key) {
                 return key.startsWith("/optional");
             }
+
+            @Override
+            public String groupOf(String key) {
+                return key.contains("/alone") ? key : "";
+            }
         });
     }
 
@@ -77,6 +83,21 @@ class LeasedKeysRulesTest extends SimulatedEtcd {
         assertSettled(BOTH);
         assertThat(count("LeaseKeepAlive")).isEqualTo(4);
         assertThat(List.of(count("Txn"), changes)).containsOnly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 0, 10", "10, 1, 1"})
+    void theLeaseConfirmsManyKeysButNoSignificantKey(int others, int listings, int reads) {
+        Map<String, String> desired = new HashMap<>(Map.of("/significant/alone", "1"));
+        IntStream.range(0, others).forEach(number -> desired.put("/alone" + number, "1"));
+        desire(desired);
+        int before = count("Range");
+
+        pass(11);
+
+        assertThat(count("LeaseTimeToLive")).isEqualTo(listings);
+        assertThat(count("Range") - before).isEqualTo(reads);
+        assertSettled(desired);
     }
 
     @Test
