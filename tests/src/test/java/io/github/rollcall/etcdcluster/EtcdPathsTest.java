@@ -53,6 +53,39 @@ class EtcdPathsTest {
         assertThat(EtcdPaths.walProblems(null, DataDirectory.NO_DATA)).isEmpty();
     }
 
+    /** Not even root can write to {@code /proc/sys}. */
+    @ParameterizedTest
+    @CsvSource({
+        "/proc/sys/lib/wal,  false, /proc/sys/lib/wal, set ETCD_WAL_DIR=/proc/sys/lib/wal/wal",
+        "/proc/sys/etcd/wal, false, /proc/sys/etcd,    to etcd's unit",
+        "/proc/sys/etcd/wal, true,  /proc/sys/etcd,    must also own /proc/sys/etcd/wal"
+    })
+    void theRemedyForAWriteAheadLogGivesEtcdNoSharedDirectory(Path wal, boolean isMember, String owned, String end) {
+        DataDirectory data = isMember
+                ? new DataDirectory(true, 1, 1, DataDirectory.NO_DATA.membersOnDisk(), false)
+                : DataDirectory.NO_DATA;
+
+        assertThat(EtcdPaths.dataProblems(folder, wal, data)).singleElement().satisfies(problem -> assertThat(
+                        problem.remedy())
+                .contains(owned + " exists and belongs to etcd's user")
+                .endsWith(end));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/proc/sys/log/a.log,  /proc/sys/log/etcd, change the file to /proc/sys/log/etcd/a.log",
+        "/proc/sys/etcd/a.log, /proc/sys/etcd,     to etcd's unit"
+    })
+    void theRemedyForALogGivesEtcdNoSharedDirectory(String log, String owned, String end) {
+        Map<String, String> variables = Map.of("ETCD_LOG_OUTPUTS", log, "ETCD_ENABLE_LOG_ROTATION", "true");
+
+        assertThat(EtcdPaths.logWarnings(variables, new EtcdVersion(3, 5, 0)))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.remedy())
+                        .contains(owned + " exists and belongs to etcd's user")
+                        .endsWith(end));
+    }
+
     @Test
     void aSocketIsNoLogFile() throws IOException {
         Path socket = folder.resolve("journal");
