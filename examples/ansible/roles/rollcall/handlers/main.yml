@@ -22,12 +22,22 @@
   changed_when: true
   notify: Restart the unit
 
+# Older versions of Ansible bind a task's notification to the uses that are loaded by then, and miss a later include_role.
+- listen: Apply the changes of Rollcall
+  ansible.builtin.debug:
+    msg: the changes of Rollcall are checked
+  changed_when: true
+  notify:
+    - Note that the last use of the role applies to this host
+    - Restart the remaining units of Rollcall
+    - Allow the next restart
+
 - name: Note that the last use of the role applies to this host
   ansible.builtin.set_fact:
     rollcall_has_restart_handler: true
 
 # If Ansible will skip "Restart the unit", the host's own last use restarts the units.
-- listen: Apply the changes of Rollcall
+- listen: Restart the remaining units of Rollcall
   ansible.builtin.systemd:
     name: "{{ rollcall_changed_unit }}"
     state: restarted
@@ -39,7 +49,7 @@
   poll: 5
   when: not rollcall_has_restart_handler and rollcall_unit | default('') == rollcall_last_unit
 
-- listen: Apply the changes of Rollcall
+- listen: Restart the remaining units of Rollcall
   ansible.builtin.set_fact:
     rollcall_handled: "{{ rollcall_handled + rollcall_affected | map(attribute='unit') | list }}"
     rollcall_affected: []
@@ -53,22 +63,28 @@
     state: restarted
   loop: >-
     {{ (rollcall_affected | default([]) | selectattr('restarts') | map(attribute='unit') | list
-    + ([rollcall_unit] if rollcall_restarts_on_request | bool else [])) | unique | reject('in', rollcall_excluded) | list }}
+    + ([rollcall_unit] if rollcall_restarts_on_request | bool else [])) | unique
+    | reject('in', rollcall_excluded) | reject('in', rollcall_handled | default([])) | list }}
   loop_control:
     loop_var: rollcall_changed_unit
+  register: rollcall_restarted
   vars:
     # A task after the role can have changed the setting.
     rollcall_excluded: "{{ [] if rollcall_restart | bool else [rollcall_unit] }}"
     # A unit that this play has started already runs the new version.
     rollcall_restarts_on_request: >-
       {{ (rollcall_requested | default(false) or not rollcall_notified | default(false))
-      and rollcall_unit | length > 0 and rollcall_unit not in rollcall_handled | default([])
-      and rollcall_before.status.ActiveState | default('inactive') not in ['inactive', 'failed'] }}
+      and rollcall_unit | length > 0 and rollcall_before.status.ActiveState | default('inactive') not in ['inactive', 'failed'] }}
   # In an included file, the throttle would have no effect with the strategy "free".
   throttle: 1
   # The task fails if the instance is not in service within this time. With --take-turns, the restart can first wait 11 minutes.
   async: "{{ 0 if ansible_check_mode else 1800 }}"
   poll: 5
+
+# If a task has notified an earlier use's "Restart the unit", the last use must not restart the same units again.
+- listen: Apply the changes of Rollcall
+  ansible.builtin.set_fact:
+    rollcall_handled: "{{ rollcall_handled + rollcall_restarted.results | default([]) | map(attribute='rollcall_changed_unit') | list }}"
 
 - name: Allow the next restart
   ansible.builtin.set_fact:

@@ -64,6 +64,7 @@
     rollcall_has_restart_handler: false
     rollcall_notified: false
     rollcall_requested: false
+    rollcall_restarted: {}
   no_log: true
 
 - name: Request a check and a restart if a file of the unit has changed
@@ -71,10 +72,7 @@
     msg: "the files of {{ rollcall_unit or rollcall_tool }} have changed"
   when: rollcall_changed_files[rollcall_uses[-1].covered | int:] | intersect(rollcall_uses[-1].files) | length > 0
   changed_when: true
-  notify:
-    - Apply the changes of Rollcall
-    - Note that the last use of the role applies to this host
-    - Allow the next restart
+  notify: Apply the changes of Rollcall
 
 # A notification from a handler reaches an earlier listener only at the next flush, and the play may have none. A notification
 # from a task looks like your own, and would restart the unchanged unit of a later use. It is safe if no other unit is running.

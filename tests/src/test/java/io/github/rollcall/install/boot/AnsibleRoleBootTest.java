@@ -203,6 +203,35 @@ class AnsibleRoleBootTest extends BootScene {
     }
 
     @Test
+    void aLaterIncludeNeitherRepeatsNorPreventsARestart() {
+        installed("one@a", 1, "A=1");
+        String second = included(use("etcd-two@b", 1, "B=1"));
+
+        // The first play installs the second unit, and the second play leaves it unchanged.
+        assertResult(play("", "  tasks:\n", included(use("one@a", 1, "A=2")), second), 0, "etcd-two@b", "one@a");
+        assertResult(play("", "  roles:\n", use("one@a", 1, "A=3"), "  tasks:\n", second), 0, "one@a");
+    }
+
+    @Test
+    void aUnitRestartsIfTheLastIncludeIsForAnotherHost() {
+        installed("one@a", 1, "A=1");
+        installed("etcd-two@b", 1, "B=1");
+        installed("etcd-two@c", 1, "C=1");
+        String onHost = "    - when: inventory_hostname == '%s'\n      block:\n";
+
+        Run run = play(
+                "-i second,",
+                "  tasks:\n",
+                onHost.formatted("first"),
+                included(use("one@a", 1, "A=2")).indent(4),
+                included(use("etcd-two@b", 1, "B=1")).indent(4),
+                onHost.formatted("second"),
+                included(use("etcd-two@c", 1, "C=1")).indent(4));
+
+        assertResult(run, 0, "one@a");
+    }
+
+    @Test
     void aUnitRestartsIfALaterUseChangesItsOptions() {
         installed("one@a", 1, "A=1");
 
