@@ -449,6 +449,18 @@ class InstallTest {
     }
 
     @Test
+    void theRemedyKeepsTheUnitsOfAProgramThatIsStillNeeded() throws IOException {
+        String root = ToolRunner.root().toString();
+        Files.writeString(Files.createDirectories(bin(folder)).resolve("lbmanager"), "#!/bin/sh\n");
+
+        ToolRun run = install(
+                "lbmanager", "--from", root, "--to", bin(folder) + "", "--systemd", "--unit-dir", units(folder) + "");
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err()).containsSubsequence("--to under another prefix", "omit --systemd");
+    }
+
+    @Test
     void whatIsWrongIsNamed() {
         String root = ToolRunner.root().toString();
         ToolRun unknown = install("nonesuch", "--from", root, "--to", folder.toString());
