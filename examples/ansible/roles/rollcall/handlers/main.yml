@@ -41,7 +41,7 @@
   ansible.builtin.systemd:
     name: "{{ rollcall_changed_unit }}"
     state: restarted
-  loop: "{{ rollcall_affected | selectattr('restarts') | map(attribute='unit') | unique | list }}"
+  loop: "{{ rollcall_affected | selectattr('restarts') | map(attribute='unit') | unique | reject('in', rollcall_handled) | list }}"
   loop_control:
     loop_var: rollcall_changed_unit
   throttle: 1

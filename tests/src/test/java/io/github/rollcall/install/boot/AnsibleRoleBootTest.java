@@ -325,6 +325,23 @@ class AnsibleRoleBootTest extends BootScene {
     }
 
     @Test
+    void aUnitRestartsOnceIfEachHostIncludesAnotherNewUnit() {
+        installed("one@a", 1, "A=1");
+
+        Run run = play(
+                "-i second,",
+                "  roles:\n",
+                use("one@a", 1, "A=2", "when: inventory_hostname == 'first'"),
+                "  tasks:\n",
+                included(use("etcd-two@b", 1, "B=1")),
+                "      when: inventory_hostname == 'first'\n",
+                included(use("etcd-two@c", 1, "C=1")),
+                "      when: inventory_hostname == 'second'\n");
+
+        assertResult(run, 0, "etcd-two@b", "etcd-two@c", "one@a");
+    }
+
+    @Test
     void theFreeStrategyRestartsOneHostAtATime() {
         installed("one@first", 1, "A=1");
         installed("one@second", 1, "A=1");
