@@ -63,17 +63,20 @@
     state: restarted
   loop: >-
     {{ (rollcall_affected | default([]) | selectattr('restarts') | map(attribute='unit') | list
-    + ([rollcall_unit] if rollcall_restarts_on_request | bool else [])) | unique
+    + ([rollcall_unit] if rollcall_restarts_last_unit | bool else [])) | unique
     | reject('in', rollcall_excluded) | reject('in', rollcall_handled | default([])) | list }}
   loop_control:
     loop_var: rollcall_changed_unit
   register: rollcall_restarted
   vars:
-    # A task after the role can have changed the setting.
-    rollcall_excluded: "{{ [] if rollcall_restart | bool else [rollcall_unit] }}"
-    # A unit that this play has started already runs the new version.
-    rollcall_restarts_on_request: >-
-      {{ (rollcall_requested | default(false) or not rollcall_notified | default(false))
+    rollcall_affected_units: "{{ rollcall_affected | default([]) | map(attribute='unit') | list }}"
+    # If a task after the role has changed the setting to false, no unit restarts.
+    rollcall_excluded: >-
+      {{ [] if rollcall_restart | bool
+      else [rollcall_unit] + (rollcall_affected_units if rollcall_restarting_unit | default(none) == rollcall_unit else []) }}
+    # Such a task can also have changed it to true. A unit that this play has started already runs the new version.
+    rollcall_restarts_last_unit: >-
+      {{ (rollcall_requested | default(false) or not rollcall_notified | default(false) or rollcall_unit in rollcall_affected_units)
       and rollcall_unit | length > 0 and rollcall_before.status.ActiveState | default('inactive') not in ['inactive', 'failed'] }}
   # In an included file, the throttle would have no effect with the strategy "free".
   throttle: 1

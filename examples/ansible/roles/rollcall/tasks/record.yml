@@ -31,6 +31,7 @@
         {{ [rollcall_command, rollcall_unit_path] + ([rollcall_options_path] if rollcall_options | length > 0 else [])
         + rollcall_environment.stdout_lines | default([]) | map('regex_replace', ' [(]ignore_errors=.*', '') | list }}
       covered: "{{ (rollcall_covered | default({})).get(rollcall_unit, 0) }}"
+      was_running: "{{ rollcall_state not in ['inactive', 'failed'] }}"
       # A unit that this play starts already runs the new version.
       restarts: "{{ rollcall_restart | bool and rollcall_state not in ['inactive', 'failed'] }}"
       awaits_restart: "{{ rollcall_restart | bool and rollcall_state == 'active' and not rollcall_unit.endswith('.timer') }}"
@@ -49,15 +50,20 @@
   ansible.builtin.set_fact:
     rollcall_changed_files: "{{ rollcall_all_changes }}"
     rollcall_covered: "{{ rollcall_covered | default({}) | combine({rollcall_unit: rollcall_all_changes | length}) }}"
-    # A use with rollcall_restart: false also overrules the earlier uses of its unit, which can be from an earlier play.
+    # A use's rollcall_restart overrules the earlier uses of its unit, which can be from an earlier play. The value false also
+    # overrules the uses that need a restart only because of this use's changes.
     rollcall_uses: >-
       {%- set uses = [] -%}
       {%- for use in rollcall_uses | default([]) -%}
-      {%- set is_overruled = use.unit == rollcall_unit and not rollcall_restart | bool -%}
-      {%- set _ = uses.append(use | combine({'restarts': false, 'awaits_restart': false} if is_overruled else {})) -%}
+      {%- set was_affected = rollcall_changed_files[use.covered | int:] | intersect(use.files) | length > 0 -%}
+      {%- set is_affected = rollcall_all_changes[use.covered | int:] | intersect(use.files) | length > 0 -%}
+      {%- set is_overruled = not rollcall_restart | bool and (use.unit == rollcall_unit or (is_affected and not was_affected)) -%}
+      {%- set _ = uses.append(use | combine({'restarts': false, 'awaits_restart': false} if is_overruled
+      else {'restarts': use.was_running} if use.unit == rollcall_unit else {})) -%}
       {%- endfor -%}
       {{ uses + [rollcall_use] }}
     rollcall_last_unit: "{{ rollcall_unit }}"
+    rollcall_restarting_unit: "{{ rollcall_unit if rollcall_restart | bool else false }}"
     # The handlers set these facts, and an earlier flush may have left them set.
     rollcall_affected: []
     rollcall_handled: []

@@ -325,6 +325,49 @@ class AnsibleRoleBootTest extends BootScene {
     }
 
     @Test
+    void aLaterTaskCanEnableOrDisableTheRestarts() {
+        installed("one@a", 1, "A=1");
+        installed("etcd-two@b", 1, "B=1");
+        String setting = "  vars: {rollcall_restart: %s}\n  tasks: [set_fact: {rollcall_restart: %s}]\n  roles:\n";
+
+        assertResult(play("", setting.formatted(false, true), use("one@a", 1, "A=2")), 0, "one@a");
+        assertResult(play("", setting.formatted(true, false), use("one@a", 1, "A=3"), use("etcd-two@b", 1, "B=2")), 0);
+    }
+
+    @Test
+    void aLaterUseCanEnableTheRestartOnlyOnItsOwnHosts() {
+        installed("one@a", 1, "A=1");
+        String off = "rollcall_restart: false";
+
+        assertResult(play("", "  roles:\n", use("one@a", 1, "A=2", off), use("one@a", 1, "A=2")), 0, "one@a");
+        assertResult(
+                play(
+                        "-i second,",
+                        "  tasks:\n",
+                        included(use("one@a", 1, "A=3", off)),
+                        "      when: inventory_hostname == 'first'\n",
+                        included(use("one@a", 1, "A=3")),
+                        "      when: inventory_hostname == 'second'\n"),
+                0);
+    }
+
+    @Test
+    void anUpgradeWithoutRestartsLeavesTheUnitOfAnEarlierPlayRunning() {
+        installed("one@a", 1, "A=1");
+        installed("one@b", 1, "B=1");
+
+        Run run = play(
+                "",
+                "  roles:\n",
+                use("one@a", 1, "A=1"),
+                "- hosts: all\n  gather_facts: false\n  vars: {rollcall_restart: false}\n  roles:\n",
+                use("one@b", 2, "B=1"));
+
+        assertResult(run, 0);
+        assertThat(guest.sh("readlink /usr/local/bin/one")).contains("one-2");
+    }
+
+    @Test
     void aUnitRestartsOnceIfEachHostIncludesAnotherNewUnit() {
         installed("one@a", 1, "A=1");
 
