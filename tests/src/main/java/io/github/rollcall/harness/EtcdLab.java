@@ -466,6 +466,8 @@ public final class EtcdLab implements AutoCloseable {
 
         /** The same, with variables that go before those that were printed. */
         public synchronized void startEtcd(Way way, Map<String, String> instead) {
+            // The tool has just listened on this port, usually in this process.
+            Ports.awaitRelease(address, peerPort);
             String program = Servers.program("etcd-server", "etcd");
             List<String> command = new ArrayList<>();
             if (way != Way.ENV_FILE) {

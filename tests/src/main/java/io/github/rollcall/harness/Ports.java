@@ -5,6 +5,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ServerSocketFactory;
 
 /**
@@ -42,7 +45,30 @@ public final class Ports {
         if (!RANGE.hasGiven(port)) {
             throw new IllegalArgumentException("port " + port + " does not come from Ports.next()");
         }
+        awaitRelease(host, port);
         return new InetSocketAddress(host, port);
+    }
+
+    /**
+     * Waits up to 5 seconds until nothing listens on an address. A closed listener stays open while another test starts a process,
+     * because that process inherits the socket for a moment. If the address remains in use, the caller's server reports it.
+     */
+    static void awaitRelease(String host, int port) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+        while (isInUse(host, port) && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    /** The probe does not listen, so it blocks no server even if a process inherits it. */
+    private static boolean isInUse(String host, int port) {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(host, port));
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Listens on a new port of the loopback address. */

@@ -27,7 +27,11 @@ class ListenersTest {
 
     /** The other listeners, each with the file that may open it. */
     private static final Map<String, List<String>> EXCEPTIONS = Map.of(
-            "Ports.java", List.of("createServerSocket(next(), backlog, InetAddress.getLoopbackAddress())"),
+            // The second call only probes a port, and does not listen.
+            "Ports.java",
+                    List.of(
+                            "createServerSocket(next(), backlog, InetAddress.getLoopbackAddress())",
+                            ".bind(new InetSocketAddress(host, port))"),
             // These two are in a private network namespace.
             "Ipv6OnlyHostTest.java", List.of("HttpServer.create(new InetSocketAddress(8000), 0)"),
             "Vpc.java", List.of(".bind(new InetSocketAddress(SERVICES, port))"),

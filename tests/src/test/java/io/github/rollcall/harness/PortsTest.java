@@ -1,6 +1,7 @@
 package io.github.rollcall.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -8,6 +9,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,19 @@ class PortsTest {
         }
         try (PortRange parent = range(2, cursor)) {
             assertThat(take(parent, 2 * PER_BLOCK)).doesNotContainAnyElementsOf(ofChild);
+        }
+    }
+
+    @Test
+    void aServerCanRestartIfItsPortIsReleasedLate() throws IOException {
+        ServerSocket old = Ports.listen(1);
+        CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)
+                .execute(() -> assertThatCode(old::close).doesNotThrowAnyException());
+
+        try (ServerSocket restarted = new ServerSocket()) {
+            restarted.bind(Ports.own("127.0.0.1", old.getLocalPort()));
+
+            assertThat(restarted.getLocalPort()).isEqualTo(old.getLocalPort());
         }
     }
 
