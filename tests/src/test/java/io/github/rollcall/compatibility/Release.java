@@ -26,7 +26,8 @@ public enum Release {
     V0_14_0("0.14.0", "8a0d1357"),
     V0_15_0("0.15.0", "af9cdfcb"),
     V0_16_0("0.16.0", "b363a87d"),
-    V0_17_0("0.17.0", "03691c99");
+    V0_17_0("0.17.0", "03691c99"),
+    V0_18_0("0.18.0", "ac63cd92");
 
     private final String version;
     private final String commit;
