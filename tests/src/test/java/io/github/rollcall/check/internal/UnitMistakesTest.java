@@ -216,7 +216,12 @@ class UnitMistakesTest implements Systemd {
             30s, active,   7, docker compose up,                   '',                            After,  remove its order after
             30s, active,   7, docker compose up,                   docker compose down,           Before, ''
             30s, active,   0, docker compose up -d,                '',                            Wants,  ''
-            30s, active,   7, docker compose logs -f,              docker stop compose,           Wants,  ''
+            30s, active,   7, docker compose logs -f,              docker logs stopped,           Wants,  ''
+            30s, active,   0, docker start api,                    docker stop api,               Wants,  'containers, add Before='
+            30s, active,   0, /bin/true,                           podman rm -v -f api,           Wants,  'containers, add Before='
+            30s, active,   7, docker run --rm api,                 '',                            Wants,  'containers, add Before='
+            30s, active,   0, docker run -d api,                   docker network rm shop,        Wants,  ''
+            30s, active,   7, agent /run/docker.sock run,          sh -c docker ps && kill 7,     Wants,  ''
             30s, inactive, 0, docker compose up -d,                docker compose down,           Wants,  ''
             0s,  active,   0, docker compose up -d,                docker compose down,           Wants,  ''
             """)

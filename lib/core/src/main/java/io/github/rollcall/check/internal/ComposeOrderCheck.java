@@ -8,15 +8,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks that a unit that runs Compose keeps its containers running while etcd-presence lingers at shutdown. Pure. */
+/** Checks that a unit that runs containers keeps its containers running while etcd-presence lingers at shutdown. Pure. */
 @NullMarked
 final class ComposeOrderCheck {
     /** The properties of {@code systemctl show} that {@link #of} reads. */
     static final String PROPERTIES = "Id,ActiveState,MainPID,ExecStart,ExecStop,ExecStopPost,Before,After";
 
-    private static final String COMPOSE = "\\b(docker|podman)\\b[^;\\n]*[- /]compose\\b[^;\\n]* ";
-    private static final Pattern STARTS = Pattern.compile(COMPOSE + "up\\b");
-    private static final Pattern STOPS = Pattern.compile(COMPOSE + "(down|stop|kill)\\b");
+    private static final String DOCKER = "\\b(docker|podman)([-/]compose\\S*)? ([^;&|\\n]* )?";
+    private static final Pattern STARTS = Pattern.compile(DOCKER + "(up|run|start)\\b");
+    private static final Pattern STOPS =
+            Pattern.compile(DOCKER + "(down|stop|kill|rm( -\\S+)* (-\\w*f\\w*|--force))\\b");
 
     private ComposeOrderCheck() {}
 
@@ -28,12 +29,13 @@ final class ComposeOrderCheck {
      * @param other the properties of the other service
      */
     static Optional<Finding> of(String presence, Set<String> later, Map<String, String> other) {
-        if (!"active".equals(other.get("ActiveState"))
+        String name = other.getOrDefault("Id", "");
+        if (name.equals(presence)
+                || !"active".equals(other.get("ActiveState"))
                 || !stopsContainers(other)
                 || units(other, "Before").contains(presence)) {
             return Optional.empty();
         }
-        String name = other.getOrDefault("Id", "");
         // With one of these orders and the new one, systemd would break the cycle by not starting one of the units.
         String obstacles =
                 units(other, "After").stream().filter(later::contains).sorted().collect(Collectors.joining(" and "));
@@ -42,13 +44,13 @@ final class ComposeOrderCheck {
                 : " and they can start before " + obstacles + ", remove its order after " + obstacles
                         + " from the file that has it (see systemctl cat), and then add";
         return Optional.of(Finding.warning(
-                name + " runs Compose and is not ordered before " + presence
-                        + ", so a shutdown stops its containers while requests still arrive",
+                name + " stops containers and is not ordered before " + presence
+                        + ", so a shutdown stops them while requests still arrive",
                 "if etcd-presence publishes these containers" + step + " Before=" + presence
                         + " to [Unit] with systemctl edit " + name));
     }
 
-    /** Containers that {@code up -d} has started outlive their unit, unless a command stops them. */
+    /** Detached containers outlive their unit, unless a command stops them. */
     private static boolean stopsContainers(Map<String, String> unit) {
         boolean runsInForeground = !unit.getOrDefault("MainPID", "0").equals("0")
                 && STARTS.matcher(unit.getOrDefault("ExecStart", "")).find();
