@@ -184,8 +184,7 @@ class EtcdPresence extends Tool {
 
         @Option(
                 names = "--check",
-                description =
-                        "Print the refusals and warnings of this deployment, and exit. It starts, stops, pulls and builds nothing.")
+                description = "Print the refusals and warnings of this deployment, and exit. It changes nothing.")
         private boolean isCheck;
 
         @Option(names = "--json", description = "With --check, print JSON instead of a table.")

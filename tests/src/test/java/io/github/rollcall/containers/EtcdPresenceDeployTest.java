@@ -20,7 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -36,6 +39,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
 
     private final String path = "/lb-" + own;
     private DockerServer daemon;
+    private DockerServer twin;
     private ComposeProject shop;
     private StrictAws aws;
 
@@ -99,14 +103,40 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         return command;
     }
 
-    private Run deploying(String... options) {
+    private Run deploying(String... options) throws IOException {
+        if (Tier.current() != Tier.REST) {
+            comparePreview(List.of(options));
+        }
+        return running(options);
+    }
+
+    /** Compares the preview of the current files with a real replica. A second Docker keeps that replica out of the scene. */
+    private void comparePreview(List<String> options) throws IOException {
+        if (twin == null) {
+            twin = closed(DockerServer.start());
+            ComposeProject.buildImage(twin, folder, "first");
+        }
+        Map<String, String> variables = new HashMap<>(shop.variables());
+        variables.put("DOCKER_HOST", twin.host());
+        PreviewComparison.assertEqual(
+                variables,
+                values("--file=", options).toList(),
+                List.of(),
+                values("--project-directory=", options).findFirst());
+    }
+
+    private static Stream<String> values(String prefix, List<String> options) {
+        return options.stream().filter(word -> word.startsWith(prefix)).map(word -> word.substring(prefix.length()));
+    }
+
+    private Run running(String... options) {
         ToolCommand command = deploy(InProcess.script("EtcdPresence"), options);
         return closed(
                 (Run) (List.of(options).contains("--linger=0s") ? command : command.args("--linger", "8s")).start());
     }
 
     private CheckReport checked(String... options) {
-        Run run = deploying(Stream.concat(Stream.of("--check", "--json"), Stream.of(options))
+        Run run = running(Stream.concat(Stream.of("--check", "--json"), Stream.of(options))
                 .toArray(String[]::new));
         run.exit(ToolRunner.LONG_PATIENCE);
         return CheckReport.of(run);
@@ -120,6 +150,9 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
 
     private void assertRefused(String settings, String... parts) throws IOException {
         shop.override(settings);
+        if (Tier.current() != Tier.REST) {
+            assertThat(checked("--host-ip", "10.0.1.7").exit()).isEqualTo(78);
+        }
         assertThat(exits(78, deploying("--host-ip", "10.0.1.7")))
                 .contains(parts)
                 .doesNotContain("starting");
@@ -193,13 +226,18 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
             assertThat(exits(78, deploying())).contains("would stop shop-api-1");
         }
 
-        ToolRunner.Run withoutOverride = shop.shell(ToolRunner.root().resolve("examples/compose"), "exec \"$@\"")
+        ToolRunner inExample = shop.shell(ToolRunner.root().resolve("examples/compose"), "exec \"$@\"")
                 .args(ToolRunner.withoutJbang("EtcdPresence").words())
                 .aws(aws.url())
-                .args("deploy", "api", "-p", "shop", "--instance-id", "i-1")
-                .run();
+                .args("deploy", "api", "-p", "shop", "--instance-id", "i-1");
+        ToolRunner.Run withoutOverride = inExample.run();
         assertThat(withoutOverride.exit()).as("%s", withoutOverride).isEqualTo(78);
         assertThat(withoutOverride.err()).contains("override.yaml; name all files of this release with --file");
+        ToolRunner.Run check = inExample.args("--check").run();
+        assertThat(check.exit()).as("%s", check).isZero();
+        assertThat(check.out())
+                .containsOnlyOnce("the deployment is refused unless")
+                .contains("override.yaml");
     }
 
     @Test
@@ -281,11 +319,58 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         String file = "--file=" + site.resolve("deploy/compose.yaml");
         shop.compose(file, "--project-directory", site.toString(), "up", "--detach");
 
+        assertThat(checked(file, "--no-target").row("mounts").result()).isEqualTo("failed");
         assertThat(exits(78, deploying(file, "--no-target"))).contains("with --project-directory");
-        exits(0, deploying(file, "--no-target", "--linger=0s", "--project-directory", site.toString()));
+        exits(0, deploying(file, "--no-target", "--linger=0s", "--project-directory=" + site));
 
         assertThat(daemon.docker("exec", "shop-api-2", "/bin/busybox", "cat", "/uploads/photo"))
                 .isEqualTo("kept");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aMountThatMovesOnPurposeNeedsNoProjectFolder() throws IOException {
+        Path compose = Files.createDirectories(folder.resolve("site/deploy")).resolve("compose.yaml");
+        String yaml =
+                "services: {api: {image: 'nginx:stable-alpine', volumes: ['%s:/uploads'], healthcheck: {test: exit 0, interval: 1s}}}";
+        String file = "--file=" + compose;
+        Files.writeString(compose, yaml.formatted(folder.resolve("old-disk")));
+        shop.compose(file, "--project-directory", folder.resolve("site").toString(), "up", "--detach");
+        Files.writeString(compose, yaml.formatted(folder.resolve("new-disk")));
+
+        assertThat(checked(file, "--no-target").exit()).isZero();
+        assertThat(exits(0, deploying(file, "--no-target", "--linger=0s"))).contains("the project folder changes");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void aFixedAddressIsRefusedOnlyIfTwoReplicasWouldHaveIt() throws IOException {
+        String file =
+                """
+                services: {api: {%s}}
+                networks: {default: {ipam: {config: [{subnet: 172.30.0.0/24}]}}}
+                """;
+        String ip = "labels: !reset {}, networks: {default: {ipv4_address: 172.30.0.%d}}";
+        String mac = "mac_address: '02:42:AC:11:00:77'";
+        shop.overrideFile(file.formatted(ip.formatted(10)));
+        shop.compose("up", "--detach");
+
+        assertThat(checked("--no-target").row("addresses").result()).isEqualTo("failed");
+        assertThat(exits(78, deploying("--no-target"))).contains("cannot share the address 172.30.0.10");
+        shop.overrideFile(file.formatted(ip.formatted(11)));
+        assertThat(exits(0, deploying("--no-target", "--linger=0s")))
+                .contains("no new replica has the address 172.30.0.10");
+
+        shop.overrideFile(file.formatted("labels: !reset {}, " + mac));
+        assertThat(exits(0, deploying("--no-target", "--linger=0s"))).doesNotContain("MAC address");
+        // Docker 20.10 ignores the MAC address in the form that the newest Compose sends.
+        boolean hasMac = daemon.docker("inspect", "shop-api-3").contains("02:42:ac:11:00:77");
+        assertThat(hasMac || !ComposeProject.isOfDebian13()).isTrue();
+        assertThat(exits(0, deploying("--no-target", "--linger=0s")).contains("will have the MAC address"))
+                .isEqualTo(hasMac);
+        shop.overrideFile(file.formatted(mac));
+        assertThat(checked().exit()).isEqualTo(hasMac ? 78 : 0);
+        assertThat(exits(78, deploying("--replicas=2"))).contains("cannot share the MAC address 02:42:ac:11:00:77");
     }
 
     @Test
@@ -305,18 +390,41 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
     }
 
     @Test
-    @Tag(Tier.LONG)
-    void aSignalDuringTheCheckLeavesNoReplicaAndNoVolume() throws IOException {
-        up(FAST + ", volumes: [/data]");
-        String volumes = daemon.docker("volume", "ls", "--quiet");
+    @Tag("compose-faults")
+    void aCheckCausesNoEventInDocker() throws IOException {
+        up(FAST);
+        shop.overrideFile(
+                """
+                services: {api: {scale: 2, networks: [default, added], volumes: [/data, 'added:/added', '%s:/bound']}}
+                networks: {added: {}}
+                volumes: {added: {}}
+                """
+                        .formatted(folder.resolve("missing")));
+        // Two events mark the ends of the period, which shows that Docker has reported all of it.
+        String start = Instant.now().toString();
+        daemon.docker("volume", "create", "start");
 
-        Run check = deploying("--check", "--replicas", "6", "-v")
-                .says("api=7 --no-start")
-                .signal("TERM");
+        CheckReport report = checked();
+        Run interrupted = running("--check", "-v").says("--dry-run").signal("TERM");
+        assertThat(interrupted.exit(ToolRunner.LONG_PATIENCE))
+                .as("%s", interrupted)
+                .isIn(0, 69);
 
-        assertThat(check.exit(ToolRunner.LONG_PATIENCE)).as("%s", check).isEqualTo(69);
-        assertThat(containers()).containsExactly("shop-api-1");
-        assertThat(daemon.docker("volume", "ls", "--quiet")).isEqualTo(volumes);
+        assertThat(report.exit()).as("%s", report).isZero();
+        assertThat(report.row("release").detail()).contains("new replicas: 2");
+        daemon.docker("volume", "create", "end");
+        String events = daemon.docker(
+                "events",
+                "--since",
+                start,
+                "--until",
+                Instant.now().toString(),
+                "--format",
+                "{{.Type}} {{.Action}} {{.Actor.ID}}");
+        // The health checks of the old replica continue.
+        assertThat(events.lines().filter(event -> !event.startsWith("container exec_")))
+                .containsExactly("volume create start", "volume create end");
+        assertThat(folder.resolve("missing")).doesNotExist();
     }
 
     @Test
@@ -403,13 +511,19 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
                     volumes: ['%s:/out', /data]
                     command: sh -c 'trap "sleep 12; touch /out/stopped; exit" TERM; httpd -f & wait'
                     stop_grace_period: 2m
+                  worker: {image: 'nginx:stable-alpine', depends_on: {api: {condition: service_started, restart: true}}}
+                  idle: {image: 'nginx:stable-alpine', profiles: [off], depends_on: {api: {condition: service_started, restart: true}}}
                   proxy: {image: 'nginx:stable-alpine', depends_on: [api], labels: {rollcall.announce: alb/us-east-1/api/multiple}}
                 """
                         .formatted(volume));
         shop.compose("up", "--detach");
 
         assertThat(exits(0, deploying("--no-target")))
-                .contains("the announced service proxy depends on this service", "do not get the data in /data");
+                .contains(
+                        "the service proxy depends on this service",
+                        "the service worker depends",
+                        "do not get the data in /data")
+                .doesNotContain("the service idle");
         assertThat(volume.resolve("stopped")).exists();
     }
 

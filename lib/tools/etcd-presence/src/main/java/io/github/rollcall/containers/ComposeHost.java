@@ -72,11 +72,22 @@ record ComposeHost(
     }
 
     @Override
-    public List<String> announcedClients() {
-        return compose.clients().stream()
-                .filter(client ->
-                        docker.containers(labels(client), List.of()).stream().anyMatch(AnnounceLabels::asksForTarget))
-                .toList();
+    public Optional<Replica> preview() {
+        return compose.preview(docker::image).map(reader::read);
+    }
+
+    @Override
+    public List<Client> clients() {
+        List<Client> clients = new ArrayList<>();
+        compose.clients().forEach((name, dependency) -> {
+            List<ListedContainer> running = docker.containers(labels(name), List.of());
+            if (!running.isEmpty()) {
+                boolean isAnnounced = running.stream().anyMatch(AnnounceLabels::asksForTarget);
+                clients.add(
+                        new Client(name, isAnnounced, dependency.path("restart").asBoolean()));
+            }
+        });
+        return clients;
     }
 
     @Override
@@ -103,11 +114,6 @@ record ComposeHost(
     @Override
     public void create(int total) {
         compose.create(total);
-    }
-
-    @Override
-    public boolean createFromLocalImage(int total) {
-        return compose.createFromLocalImage(total);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.github.rollcall.containers;
 
 import io.github.rollcall.containers.internal.deploy.DeployRequest;
+import io.github.rollcall.containers.internal.deploy.ProjectOptions;
 import io.github.rollcall.containers.internal.rules.Discovery;
 import io.github.rollcall.membership.BalancerKey;
 import io.github.rollcall.membership.ConfigPath;
@@ -9,7 +10,6 @@ import io.github.rollcall.tool.IpAddress;
 import io.github.rollcall.tool.OptionGroup;
 import io.github.rollcall.tool.Printable;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -185,21 +185,12 @@ public final class DeployOptions extends OptionGroup {
         return targets;
     }
 
-    List<String> composeOptions() {
-        List<String> options = new ArrayList<>();
-        files.forEach(file -> options.add("--file=" + file));
+    ProjectOptions composeOptions() {
         // An old Compose ignores this variable, and would silently use other settings.
         List<String> chosen = envFiles.isEmpty() && isSet("COMPOSE_ENV_FILES")
                 ? List.of(environment().getOrDefault("COMPOSE_ENV_FILES", "").split(","))
                 : envFiles;
-        chosen.forEach(file -> options.add("--env-file=" + file));
-        if (project != null) {
-            options.add("--project-name=" + project);
-        }
-        if (projectDirectory != null) {
-            options.add("--project-directory=" + projectDirectory);
-        }
-        return options;
+        return new ProjectOptions(files, chosen, Optional.ofNullable(project), Optional.ofNullable(projectDirectory));
     }
 
     Discovery discovery() {

@@ -187,10 +187,18 @@ public final class DockerContainers {
 
     /** Like {@link #inspect(String, Function)}, with another timeout. */
     <T> Optional<T> inspect(String id, Duration limit, Function<JsonNode, T> reader) {
+        return find("the container's details", "/containers/" + URLEncoder.encode(id, UTF_8) + "/json", limit, reader);
+    }
+
+    /** Inspects an image. Returns nothing if the image is not on this host. */
+    Optional<JsonNode> image(String name) {
+        String path = "/images/" + URLEncoder.encode(name, UTF_8).replace("%2F", "/") + "/json";
+        return find("the image's details", path, timeout, Function.identity());
+    }
+
+    private <T> Optional<T> find(String what, String path, Duration limit, Function<JsonNode, T> reader) {
         try {
-            String path = "/containers/" + URLEncoder.encode(id, UTF_8) + "/json";
-            return Optional.of(
-                    get("the container's details", path, limit, json -> reader.apply(json.readValueAsTree())));
+            return Optional.of(get(what, path, limit, json -> reader.apply(json.readValueAsTree())));
         } catch (RollcallException e) {
             if (e.getCause() instanceof DockerException response && response.getHttpStatus() == 404) {
                 return Optional.empty();

@@ -52,7 +52,7 @@ public final class EtcdPresenceDeploy {
         });
     }
 
-    /** Prints the verdict and the warnings that {@link #run} would give, and returns the exit code. It starts and stops no container. */
+    /** Prints the verdict and the warnings that {@link #run} would give, and returns the exit code. It changes nothing in Docker. */
     public static int check(
             DeployOptions options, IdentityOptions identity, AwsOptions aws, Shutdown shutdown, boolean isJson) {
         try {

@@ -91,6 +91,8 @@ class DeploymentPlanTest {
             api a.yaml live.env           | api a.yaml                   | --file              | with --env-file
             api a.yaml live.env           | api a.yaml                   | --env-file          |
             api a.yaml                    | api /old1/a.yaml             |                     |
+            api compose.yaml live.yaml    | api                          |                     |
+            api compose.yaml live.env     | api                          |                     | with --env-file
             """)
     void refusals(String old, String release, String options, String expected) throws IOException {
         assertSentences(plan(old, release, options).refusals(), expected);
@@ -102,6 +104,10 @@ class DeploymentPlanTest {
             textBlock =
                     """
             api a.yaml            | api a.yaml         |                                           |
+            api compose.yaml docker-compose.override.yml | api |                                   |
+            api /new1/compose.yml | api                |                                           |
+            api compose.yaml b.yaml | api              |                                           | from b.yaml, and the deployment is refused unless
+            api live/compose.yaml | api                |                                           | from live/compose.yaml, and
             api a.yaml b.yaml     | api a.yaml         | --file                                    | only the old replicas were configured from b.yaml
             api a.yaml            | api a.yaml b.yaml  |                                           | only the new replicas are configured from b.yaml
             api a.yaml            | api a.yaml b.yaml  | --file                                    |

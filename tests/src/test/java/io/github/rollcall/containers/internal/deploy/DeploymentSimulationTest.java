@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the real steps against {@link SimulatedHost}, while AWS's reads lag by up to 10 seconds. */
 class DeploymentSimulationTest {
@@ -260,10 +260,10 @@ class DeploymentSimulationTest {
         Report report = host.check("no-target");
 
         assertThat(report.exit()).isZero();
-        assertThat(steps).containsOnly("read", "create", "remove");
+        assertThat(steps).containsOnly("read", "preview");
         assertThat(host.names()).containsExactly("api-1", "api-2", "api-3");
         assertThat(report.table()).contains("give --linger 150s", "longer than --linger 30s are cut off");
-        assertDeploys("no-target", 0, 6, 7);
+        assertDeploys("no-target", 0, 4, 5);
         assertThat(report.rows())
                 .filteredOn(row -> row.finding().result() == Finding.Result.WARNING)
                 .hasSize(4)
@@ -287,7 +287,7 @@ class DeploymentSimulationTest {
         host.isLocked = true;
         assertThat(host.check("").exit()).isEqualTo(69);
         host.isLocked = false;
-        afterFirst("create", () -> host.shutdown.request("SIGINT"));
+        afterFirst("preview", () -> host.shutdown.request("SIGINT"));
         assertThat(host.check("").exit()).isEqualTo(69);
         host.label = List.of("admim");
         assertThat(host.check("").exit()).isEqualTo(78);
@@ -298,8 +298,31 @@ class DeploymentSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aReplicaThatComposeUpIsRecreatingIsNotRemoved(boolean isCheck) {
+    @CsvSource({
+        "true, true, false, false",
+        "true, false, true, true",
+        "false, true, false, true",
+        "false, false, true, true",
+        "false, false, false, false"
+    })
+    void aClientIsNamedIfItIsAProxyOrExpectsARestart(
+            boolean hasTarget, boolean isAnnounced, boolean expectsRestart, boolean isNamed) {
+        if (!hasTarget) {
+            host.label = List.of();
+            host.containers.clear();
+            host.create(2);
+            host.start(2);
+        }
+        host.clients = List.of(new ServiceHost.Client("front", isAnnounced, expectsRestart));
+
+        Report report = host.check("no-target");
+
+        assertThat(report.exit()).isZero();
+        assertThat(report.table().contains("the service front depends")).isEqualTo(isNamed);
+    }
+
+    @Test
+    void aReplicaThatComposeUpIsRecreatingIsNotRemoved() {
         // Compose creates the successor first, and starts it only after the old replica has stopped.
         Runnable recreate = () -> {
             SimulatedHost.Container successor = host.new Container();
@@ -309,7 +332,7 @@ class DeploymentSimulationTest {
         };
         afterFirst("create", recreate);
 
-        assertThat(isCheck ? host.check("").exit() : host.deploy("")).isEqualTo(isCheck ? 69 : 75);
+        assertThat(host.deploy("")).isEqualTo(75);
 
         assertThat(host.names()).containsExactly("api-1", "api-2", "successor");
     }

@@ -1,6 +1,7 @@
 package io.github.rollcall.containers.internal.deploy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.rollcall.containers.SampleContainer;
@@ -48,6 +49,17 @@ final class InspectedReplica {
         return this;
     }
 
+    /** Replaces the settings on the network lan with these fields of a JSON object. */
+    InspectedReplica onNetwork(String fields) {
+        inspected.withObject("/NetworkSettings/Networks").set("lan", json("{" + fields + "}"));
+        return this;
+    }
+
+    InspectedReplica stopped() {
+        inspected.withObjectProperty("State").put("Status", "exited");
+        return this;
+    }
+
     /** Publishes port 80 on a host port or a range. Null publishes nothing. */
     InspectedReplica published(String hostPorts) {
         if (hostPorts != null) {
@@ -75,6 +87,10 @@ final class InspectedReplica {
     }
 
     Replica read() {
+        return read(inspected);
+    }
+
+    static Replica read(JsonNode inspected) {
         PublicationRules rules = new PublicationRules(
                 new Discovery(Optional.of(ConfigPath.of(ConfigPath.DEFAULT)), Optional.empty(), List.of("lan")),
                 new Host(Optional.of("i-1"), Optional.of("10.0.1.7"), Set.of("10.0.1.7")),

@@ -107,6 +107,7 @@ final class SampleReplicas {
                 words.contains("fixed") ? Set.of(port) : Set.of(),
                 words.contains("own") ? List.of(new Member("10.0.0.9", port)) : List.of(),
                 words.contains("elb") ? Set.of(target("elb")) : Set.of(),
+                new Replica.Addresses(List.of(), List.of()),
                 new Replica.Mounts(Map.of("/data", words.contains("anonymous") ? name : "shared"), Map.of()),
                 new Replica.Origin(files, "/" + name, false, name, Optional.empty(), ""));
     }

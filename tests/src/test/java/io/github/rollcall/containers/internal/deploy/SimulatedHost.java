@@ -35,14 +35,25 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
     }
 
     final class Container {
-        final int number = ++created;
+        final int number;
         final int release = releases;
         final List<String> groups = label;
-        final Member member = new Member("10.0.0." + number, 8080);
-        int composeNumber = number;
-        String name = "api-" + number;
+        final Member member;
+        int composeNumber;
+        String name;
         Replica.State state = Replica.State.CREATED;
         Duration lastRegistered = Duration.ofHours(-1);
+
+        Container() {
+            this(++created);
+        }
+
+        Container(int number) {
+            this.number = number;
+            member = new Member("10.0.0." + number, 8080);
+            composeNumber = number;
+            name = "api-" + number;
+        }
 
         boolean serves() {
             return state == Replica.State.READY
@@ -66,6 +77,7 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
                     Set.of(),
                     List.of(),
                     Set.of(),
+                    new Replica.Addresses(List.of(), List.of()),
                     new Replica.Mounts(Map.of(), Map.of()),
                     new Replica.Origin(List.of(), "/shop", false, "" + composeNumber, Optional.empty(), ""));
         }
@@ -79,6 +91,7 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
     Shutdown shutdown;
     List<String> label = List.of("api");
     List<String> wouldStop = List.of();
+    List<Client> clients = List.of(new Client("proxy", true, false));
     Consumer<Container> afterStart = container -> {};
 
     /** Runs before each reading and after each change, with the name of the step. */
@@ -182,8 +195,8 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
     }
 
     @Override
-    public List<String> announcedClients() {
-        return List.of("proxy");
+    public List<Client> clients() {
+        return clients;
     }
 
     @Override
@@ -199,15 +212,13 @@ final class SimulatedHost implements ServiceHost, AutoCloseable {
     @Override
     public ServiceDefinition definition(Consumer<String> warnings) {
         return new ServiceDefinition(
-                "shop", Optional.of(count), false, List.of("the service migrate"), true, List.of());
+                "shop", Optional.of(count), false, List.of("the service migrate"), true, List.of(), List.of());
     }
 
     @Override
-    public boolean createFromLocalImage(int total) {
-        if (hasImage) {
-            create(total);
-        }
-        return hasImage;
+    public Optional<Replica> preview() {
+        atEachStep.accept("preview");
+        return hasImage ? Optional.of(new Container(0).view()) : Optional.empty();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.github.rollcall.containers.internal.rules.Announcement;
 import io.github.rollcall.harness.Simulation;
 import io.github.rollcall.harness.aws.StrictAws;
 import io.github.rollcall.membership.internal.AwsMemberSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,12 +25,18 @@ class TakeoverTest {
 
     private static void assertVerdict(
             InspectedReplica old, InspectedReplica next, List<Reference> references, String options, String expected) {
-        List<Objection> objections = new Takeover(
+        assertVerdict(
+                new Takeover(
                         List.of(old.read()),
                         List.of(next.created().read()),
+                        List.of(),
                         references,
-                        SampleReplicas.request(options))
-                .objections();
+                        SampleReplicas.request(options)),
+                expected);
+    }
+
+    private static void assertVerdict(Takeover takeover, String expected) {
+        List<Objection> objections = takeover.objections();
         if (expected == null) {
             assertThat(objections).isEmpty();
             return;
@@ -77,6 +84,9 @@ class TakeoverTest {
                     """
             /a /a/d/c.yaml /a/up | /a/d /a/d/c.yaml /a/d/up |                     | refusal: from /a/up to /a/d/up
             /a /b/c.yaml /a/up   | /b /b/c.yaml /b/up       |                     | refusal: --project-directory
+            /a/b /a/c.yaml /a/up | /c/d /c/d/c.yaml /c/up   |                     | refusal: from /a/up to /c/up
+            /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /mnt    |                     | warning: from /a to /a/d
+            /a /a/d/c.yaml /a/up | /a/d /a/d/c.yaml /mnt/up |                     | warning: from /a to /a/d
             /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /srv    |                     | warning: from /a to /a/d, so Compose looks there for .env
             /a /a/d/c.yaml /a/up | /b /b/d/c.yaml /b/up     | --project-directory |
             /a /a/d/c.yaml /a/up | /a /a/c.yaml /a/other    |                     |
@@ -121,6 +131,54 @@ class TakeoverTest {
                 Reference.of(ListedContainer.of(other, SampleContainer.ports(other)), other, List.of(old.read()));
 
         assertVerdict(old, new InspectedReplica().project("/b /b/c.yaml /b/up"), references, null, expected);
+    }
+
+    /** The old replica has 10.0.2.5, fd00::5 and 02:42:0a:00:02:05 on the network lan. If it is fixed, so is its first address. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            fixed   | 1 | true  | 'networks': {'a': {'ipv4_address': '10.0.2.5'}}           | refusal: share the address 10.0.2.5 on the network lan
+            dynamic | 1 | false | 'networks': {'a': {'ipv4_address': '10.0.2.5'}}           | refusal: share the address 10.0.2.5
+            dynamic | 1 | true  | 'networks': {'a': {'ipv6_address': 'FD00:0::5'}}          | refusal: share the address fd00::5
+            dynamic | 1 | true  | 'networks': {'a': {'ipv4_address': '10.0.2.6'}}           |
+            dynamic | 2 | true  | 'networks': {'a': {'ipv4_address': '10.0.2.6'}}           | refusal: share the address 10.0.2.6
+            dynamic | 1 | true  | 'networks': {'b': {'ipv4_address': '10.0.2.5'}}           |
+            stopped | 1 | true  | 'networks': {'a': {'ipv4_address': '10.0.2.5'}}           |
+            fixed   | 1 | true  | 'networks': {'a': {'ipv4_address': '10.0.2.6'}}           | warning: no new replica has the address 10.0.2.5
+            fixed   | 2 | true  | 'networks': {'a': null}                                   | warning: no new replica has the address 10.0.2.5
+            dynamic | 2 | true  | 'networks': {'a': null}                                   |
+            dynamic | 1 | true  | 'networks': {'a': {'mac_address': 'MAC'}}                 | refusal: share the MAC address 02:42:0a:00:02:05
+            dynamic | 1 | false | 'networks': {'a': {'mac_address': 'MAC'}}                 | warning: will have the MAC address
+            stopped | 1 | true  | 'networks': {'a': {'mac_address': 'MAC'}}                 |
+            dynamic | 1 | true  | 'mac_address': 'MAC', 'networks': {'a': null, 'b': null}  | refusal: MAC address
+            dynamic | 1 | true  | 'mac_address': 'MAC', 'networks': {'a': null, 'b': {'priority': 1}} |
+            dynamic | 1 | true  | 'mac_address': 'MAC', 'networks': {'a': {'mac_address': '02:00:00:00:00:01'}} |
+            dynamic | 2 | true  | 'mac_address': 'MAC', 'network_mode': 'bridge'            | refusal: on the network bridge
+            """)
+    void addresses(String kind, int count, boolean hasTarget, String settings, String expected) {
+        InspectedReplica old = new InspectedReplica()
+                .onNetwork(
+                        "'IPAddress': '10.0.2.5', 'GlobalIPv6Address': 'fd00::5', 'MacAddress': '02:42:0a:00:02:05', 'IPAMConfig': "
+                                + (kind.equals("dynamic") ? "null" : "{'IPv4Address': '10.0.2.5'}"));
+        if (kind.equals("stopped")) {
+            old = old.stopped().onNetwork("'IPAddress': '', 'MacAddress': '02:42:0a:00:02:05'");
+        }
+        InspectedReplica next = hasTarget ? announcing("alb", "21200-21299") : new InspectedReplica();
+        JsonNode model = InspectedReplica.json(
+                "{'networks': {'a': {'name': 'lan'}, 'b': {'name': 'other'}}, 'services': {'api': {%s}}}"
+                        .formatted(settings.replace("MAC", "02:42:0A:00:02:05")));
+
+        assertVerdict(
+                new Takeover(
+                        List.of(old.read()),
+                        Collections.nCopies(count, next.created().read()),
+                        ServiceDefinition.of(model, "api").fixedAddresses(),
+                        List.of(),
+                        SampleReplicas.request(null)),
+                expected);
     }
 
     @ParameterizedTest

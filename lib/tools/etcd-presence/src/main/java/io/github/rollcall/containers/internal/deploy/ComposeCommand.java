@@ -16,26 +16,28 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs {@code docker compose} for one service.
- *
- * @param options the options that select the project and its files
  */
 @NullMarked
-public record ComposeCommand(String service, List<String> options, Map<String, String> environment, StepWait waiting) {
+public record ComposeCommand(
+        String service, ProjectOptions options, Map<String, String> environment, StepWait waiting) {
     private static final Pattern STOPPED = Pattern.compile("Container (\\S+) +(Stopping|Recreate)");
-    private static final Pattern MISSING_IMAGE = Pattern.compile("(?i)no such image");
     private static final Duration POLL = Duration.ofMillis(50);
     private static final int LINES_OF_AN_ERROR = 5;
 
@@ -51,12 +53,6 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
     /** A process of Compose that has exited. */
     private record Result(int exit, Printed printed) {}
 
-    private enum OnSignal {
-        KILL,
-        /** Docker would still finish the request of a killed Compose, and the container could appear after the clean-up. */
-        FINISH
-    }
-
     /** Reads the service's settings, and passes on Compose's warnings, such as those about unset variables. */
     public ServiceDefinition definition(Consumer<String> warnings) {
         Printed printed = run(List.of("config", "--format", "json", service));
@@ -64,12 +60,49 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
         return ServiceDefinition.of(parse(printed), service);
     }
 
-    /** Returns the services that depend on this service. */
-    public List<String> clients() {
-        return parse(run(List.of("--profile=*", "config", "--format", "json"))).path("services").properties().stream()
+    /** Returns the settings of {@code depends_on} with which other services name this service, by the names of those services. */
+    public Map<String, JsonNode> clients() {
+        Map<String, JsonNode> clients = new TreeMap<>();
+        parse(run(List.of("--profile=*", "config", "--format", "json"))).path("services").properties().stream()
                 .filter(other -> other.getValue().path("depends_on").has(service))
-                .map(Map.Entry::getKey)
-                .toList();
+                .forEach(other -> clients.put(
+                        other.getKey(), other.getValue().path("depends_on").path(service)));
+        return clients;
+    }
+
+    /**
+     * Predicts Docker's description of a new replica. Returns nothing if the image is not on this host.
+     *
+     * @param images returns Docker's description of a local image
+     */
+    public Optional<JsonNode> preview(Function<String, Optional<JsonNode>> images) {
+        JsonNode model = parse(run(List.of("config", "--format", "json", service)));
+        Map<String, String> origin = new HashMap<>(options.labels(environment, currentFolder()));
+        origin.put("version", run(List.of("version", "--short")).out().replaceFirst("(?s)[^\\d.].*", ""));
+        return images.apply(imageName(model)).map(image -> ReplicaPreview.of(model, service, image, origin));
+    }
+
+    /** A service with only {@code build} has the image PROJECT-SERVICE, or PROJECT_SERVICE with {@code COMPOSE_COMPATIBILITY}. */
+    private String imageName(JsonNode model) {
+        JsonNode image = model.path("services").path(service).path("image");
+        if (image.isTextual()) {
+            return image.asText();
+        }
+        String usual = model.path("name").asText() + "-" + service;
+        return run(List.of("config", "--images", service)).out().lines().anyMatch(usual::equals)
+                ? usual
+                : model.path("name").asText() + "_" + service;
+    }
+
+    /** Compose keeps the symbolic links in the shell's name of the current folder. */
+    private Path currentFolder() {
+        Path real = Path.of("").toAbsolutePath();
+        Path named = real.resolve(environment.getOrDefault("PWD", ""));
+        try {
+            return Files.isSameFile(named, real) ? named : real;
+        } catch (IOException e) {
+            return real;
+        }
     }
 
     public List<String> wouldStop(int total) {
@@ -85,17 +118,6 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
         run(up(total, "--no-start"));
     }
 
-    /** Returns false if the image is missing. */
-    public boolean createFromLocalImage(int total) {
-        List<String> words = up(total, "--no-start", "--no-build", "--pull=never");
-        Result result = execute(options, words, OnSignal.FINISH);
-        if (result.exit() != 0 && MISSING_IMAGE.matcher(result.printed().err()).find()) {
-            return false;
-        }
-        requireSuccess(words, result);
-        return true;
-    }
-
     public void start(int total) {
         run(up(total, "--detach", "--no-build", "--pull=never"));
     }
@@ -109,17 +131,12 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
     }
 
     private Printed run(List<String> words) {
-        Result result = execute(options, words, OnSignal.KILL);
-        requireSuccess(words, result);
-        return result.printed();
-    }
-
-    private void requireSuccess(List<String> words, Result result) {
+        Result result = execute(options.words(), words);
         if (result.exit() == 0) {
-            return;
+            return result.printed();
         }
         // Without the plugin, docker reports only that it does not know an option.
-        if (execute(List.of(), List.of("version"), OnSignal.KILL).exit() != 0) {
+        if (execute(List.of(), List.of("version")).exit() != 0) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
                     "docker has no working Compose plugin",
@@ -134,20 +151,15 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
                                 "; ", lines.subList(Math.max(0, lines.size() - LINES_OF_AN_ERROR), lines.size())));
     }
 
-    private Result execute(List<String> selection, List<String> words, OnSignal onSignal) {
+    private Result execute(List<String> selection, List<String> words) {
         String name = name(words);
         waiting.requireNoSignal();
         waiting.log().debug("running " + name);
-        Process process = launch(selection, words, onSignal);
+        Process process = launch(selection, words);
         CompletableFuture<Printed> result =
                 read(process.getInputStream()).thenCombine(read(process.getErrorStream()), Printed::new);
         Shutdown shutdown = waiting.shutdown();
         long start = shutdown.nanoTime();
-        if (onSignal == OnSignal.FINISH) {
-            process.onExit()
-                    .completeOnTimeout(process, waiting.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        }
         while (process.isAlive() || !result.isDone()) {
             if (!shutdown.sleepUnlessStopped(POLL)
                     || Duration.ofNanos(shutdown.nanoTime() - start).compareTo(waiting.timeout()) > 0) {
@@ -176,23 +188,15 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
                 .toList();
     }
 
-    private Optional<String> program(String name) {
-        return SearchPath.of(environment).candidates(name).stream()
+    private Process launch(List<String> selection, List<String> words) {
+        String docker = SearchPath.of(environment).candidates("docker").stream()
                 .filter(SearchPath::isExecutable)
                 .map(path -> path.toAbsolutePath().toString())
-                .findFirst();
-    }
-
-    private Process launch(List<String> selection, List<String> words, OnSignal onSignal) {
-        String docker = program("docker")
+                .findFirst()
                 .orElseThrow(() -> new RollcallException(
                         ExitCode.CONFIG, "docker is not on the PATH; install it with its Compose plugin"));
         // Without input, Compose keeps a changed volume. Recreating the volume would stop the old replicas.
         ProcessBuilder builder = new ProcessBuilder(docker, "compose").redirectInput(new File("/dev/null"));
-        if (onSignal == OnSignal.FINISH) {
-            // In its own session, Compose does not receive the terminal's Ctrl-C.
-            program("setsid").ifPresent(setsid -> builder.command().add(0, setsid));
-        }
         builder.command().addAll(selection);
         builder.command().addAll(words);
         builder.environment().clear();
@@ -221,7 +225,8 @@ public record ComposeCommand(String service, List<String> options, Map<String, S
     /** The parser's error is left out, because it quotes the configuration, which can contain secrets. */
     private static JsonNode parse(Printed printed) {
         try {
-            return new ObjectMapper().readTree(printed.out());
+            // Compose doubles each dollar sign in its output.
+            return new ObjectMapper().readTree(printed.out().replace("$$", "$"));
         } catch (JsonProcessingException e) {
             throw new RollcallException(ExitCode.CONFIG, "docker compose config did not print JSON; update Compose");
         }

@@ -61,7 +61,7 @@ public final class Deployment {
             int count = preparation.total() - preparation.existing().size();
             log.info("creating the new replicas", "count", count);
             host.create(preparation.total());
-            return new Handover.Forward(preparation.existing(), preparation.judge());
+            return new Handover.Forward(preparation.existing(), preparation.judgeCreated());
         } catch (RollcallException e) {
             service.attempt("remove the created replicas", preparation::discard);
             throw e;

@@ -8,9 +8,10 @@ import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs {@code deploy --check}: the first two steps of a deployment, after which it removes the replicas that it has created. */
+/** Runs {@code deploy --check}, which applies a deployment's rules to a preview of the new replicas. It only reads. */
 @NullMarked
 public final class DeploymentCheck {
     private static final String RELEASE = "release";
@@ -46,31 +47,27 @@ public final class DeploymentCheck {
     }
 
     private void check(Preparation preparation) {
-        try {
-            if (service.host().createFromLocalImage(preparation.total())) {
-                describe(preparation.judge());
-            } else {
-                // A deployment could still succeed, so the result is not a failure. It must not pass for a success
-                // either.
-                add(
-                        RELEASE,
-                        new Finding(
-                                Finding.Result.NOT_CHECKED,
-                                "the image is not on this host, and --check does not pull or build it",
-                                "run docker compose pull or docker compose build, and repeat the check",
-                                ExitCode.CONFIG));
-                add(DELAY, Finding.notChecked("the release was not checked"));
-            }
-        } finally {
-            discard(preparation);
+        Optional<Replica> preview = service.host().preview();
+        if (preview.isPresent()) {
+            describe(preparation.judgePreview(preview.get()));
+            return;
         }
+        // A deployment could still succeed, so the result is neither a failure nor a success.
+        add(
+                RELEASE,
+                new Finding(
+                        Finding.Result.NOT_CHECKED,
+                        "the image is not on this host, and --check does not pull or build it",
+                        "run docker compose pull or docker compose build, and repeat the check",
+                        ExitCode.CONFIG));
+        add(DELAY, Finding.notChecked("the release was not checked"));
     }
 
     private void describe(DeploymentPlan plan) {
         add(
                 RELEASE,
                 Finding.ok("may start, with the image that is on this host; new replicas: "
-                        + plan.created().size() + "; their health is not checked"));
+                        + plan.created().size() + "; their creation and their health are not checked"));
         for (String target : Replica.targets(plan.created())) {
             add(
                     target,
@@ -85,19 +82,6 @@ public final class DeploymentCheck {
             if (member.member().balancer().type() != BalancerType.ROUTE53) {
                 add(DELAY, linger.openRequests(member));
             }
-        }
-    }
-
-    private void discard(Preparation preparation) {
-        try {
-            preparation.discard();
-        } catch (RollcallException e) {
-            add(
-                    "clean-up",
-                    Finding.failed(
-                            e.exit(),
-                            "cannot remove the created replicas: " + e.getMessage(),
-                            "the next deployment removes them"));
         }
     }
 

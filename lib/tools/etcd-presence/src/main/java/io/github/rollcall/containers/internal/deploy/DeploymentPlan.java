@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * Decides whether a release may start. It is a pure function.
  *
  * @param old the replicas of the previous release
- * @param created the new replicas, of which there is at least one. They have not started.
+ * @param created the new replicas, of which there is at least one. They have not started, and in a check they are previews.
  * @param references the references of other containers to the replicas that existed before
  */
 @NullMarked
@@ -165,11 +165,19 @@ record DeploymentPlan(
     }
 
     private Stream<Objection> takeover() {
-        return new Takeover(old, created, references, request).objections().stream();
+        return new Takeover(old, created, definition.fixedAddresses(), references, request).objections().stream();
     }
 
     private void warnOfFiles(List<Objection> warnings) {
         lostFiles().forEach(file -> warnings.add(warning("files", describeLoss(file), "")));
+        oldFiles()
+                .filter(file -> !isComparable(file)
+                        && !file.isDefaultFile(release().origin().folder()))
+                .forEach(file -> warnings.add(warning(
+                        "files",
+                        "the old replicas were configured from " + file.relative()
+                                + ", and the deployment is refused unless Compose selects that file",
+                        "name all files of this release with --file")));
         release().origin().files().stream()
                 .filter(file -> !request.chosenFiles().contains(file.option()))
                 .filter(file ->
@@ -303,9 +311,18 @@ record DeploymentPlan(
     }
 
     private Stream<Replica.Source> lostFiles() {
-        return old.stream()
-                .flatMap(one -> one.origin().files().stream())
-                .filter(file -> !file.isIn(release().origin().files()));
+        return oldFiles()
+                .filter(file ->
+                        isComparable(file) && !file.isIn(release().origin().files()));
+    }
+
+    private Stream<Replica.Source> oldFiles() {
+        return old.stream().flatMap(one -> one.origin().files().stream());
+    }
+
+    /** A check cannot see which Compose files are selected by default, or by {@code COMPOSE_FILE} in an environment file. */
+    private boolean isComparable(Replica.Source file) {
+        return !file.isComposeFile() || release().origin().hasKnownFiles();
     }
 
     private static String describeLoss(Replica.Source file) {

@@ -4,12 +4,13 @@ import static java.util.function.Predicate.not;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** Creates the new replicas without starting them, and judges the release. A deployment and its check share this step. */
+/** Judges a release before it starts. A deployment judges the replicas that it has created, and a check judges their preview. */
 @NullMarked
 final class Preparation {
     private final Service service;
@@ -51,7 +52,7 @@ final class Preparation {
      *
      * @throws RollcallException unless they may start
      */
-    DeploymentPlan judge() {
+    DeploymentPlan judgeCreated() {
         HandoverRule now = service.observe(Replica.among(DeploymentPlan.previousRelease(existing)), isCreated());
         if (now.staying().size() != count || now.staying().stream().anyMatch(this::isSuccessor)) {
             throw RollcallException.withRemedy(
@@ -60,6 +61,19 @@ final class Preparation {
                     "run the command again",
                     null);
         }
+        return judge(now);
+    }
+
+    /**
+     * Judges the replicas that a deployment would create.
+     *
+     * @throws RollcallException unless they may start
+     */
+    DeploymentPlan judgePreview(Replica preview) {
+        return judge(service.observe(DeploymentPlan.previousRelease(existing), Collections.nCopies(count, preview)));
+    }
+
+    private DeploymentPlan judge(HandoverRule now) {
         DeploymentPlan plan = new DeploymentPlan(
                 definition, now.going(), now.staying(), host.referencesTo(existing), now.aws(), service.request());
         if (!plan.refusals().isEmpty()) {
@@ -69,9 +83,7 @@ final class Preparation {
         plan.warnings().forEach(objections);
         LingerRule linger = new LingerRule(service.aws(), service.request());
         plan.departures().forEach(member -> linger.lateRequests(member).ifPresent(objections));
-        if (Replica.members(plan.old()).isEmpty()) {
-            warnOfClients();
-        }
+        warnOfClients(!Replica.members(plan.old()).isEmpty());
         service.waiting().requireNoSignal();
         return plan;
     }
@@ -91,13 +103,15 @@ final class Preparation {
         return not(Replica.among(existing)).and(one -> one.state() == Replica.State.CREATED);
     }
 
-    private void warnOfClients() {
+    /** An announced client of a service that is not announced is probably its proxy. */
+    private void warnOfClients(boolean isAnnounced) {
         try {
-            host.announcedClients()
+            host.clients().stream()
+                    .filter(client -> client.expectsRestart() || (client.isAnnounced() && !isAnnounced))
                     .forEach(client -> objections.accept(Objection.warning(
                             "clients",
-                            "the announced service " + client + " depends on this service, whose addresses will change;"
-                                    + " if it resolves them only at its start, as nginx does, its requests will fail",
+                            "the service " + client.name() + " depends on this service, and is not restarted;"
+                                    + " if it resolves this service's name only at its start, as nginx does, its requests will fail",
                             "see docs/etcd-presence-reference.md#a-service-behind-a-proxy")));
         } catch (RollcallException e) {
             objections.accept(Objection.warning(

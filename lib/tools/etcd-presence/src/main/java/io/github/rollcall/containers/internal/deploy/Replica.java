@@ -4,12 +4,14 @@ import io.github.rollcall.containers.internal.rules.Announcement;
 import io.github.rollcall.containers.internal.rules.DrainingName;
 import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.membership.MemberKey;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,6 +39,7 @@ public record Replica(
         Set<Integer> fixedPorts,
         List<Member> ownEndpoints,
         Set<String> hostTargets,
+        Addresses addresses,
         Mounts mounts,
         Origin origin) {
     enum State {
@@ -63,6 +66,14 @@ public record Replica(
         }
     }
 
+    /**
+     * The container's addresses on its networks.
+     *
+     * @param current the IP and MAC addresses that it has now
+     * @param fixed the IP addresses that its configuration names
+     */
+    record Addresses(List<NetworkAddress> current, List<NetworkAddress> fixed) {}
+
     /** The names of the volumes and the sources of the bind mounts, by their paths in the container. */
     record Mounts(Map<String, String> volumes, Map<String, String> binds) {}
 
@@ -81,7 +92,12 @@ public record Replica(
             boolean hasSeparateFolder,
             String number,
             Optional<String> containerName,
-            String composeVersion) {}
+            String composeVersion) {
+        /** Returns false for the preview of a replica whose Compose files are chosen by Compose. */
+        boolean hasKnownFiles() {
+            return files.stream().anyMatch(Source::isComposeFile);
+        }
+    }
 
     /**
      * A Compose file or an environment file.
@@ -90,6 +106,20 @@ public record Replica(
      * @param relative the path from the project's folder, which can be a different folder for each release
      */
     record Source(String option, String absolute, String relative) {
+        private static final Pattern DEFAULT_NAME = Pattern.compile("(docker-)?compose(\\.override)?\\.ya?ml");
+
+        boolean isComposeFile() {
+            return option.equals("--file");
+        }
+
+        /** Returns true if Compose looks for this file by default, in the file's own project folder or in this folder. */
+        boolean isDefaultFile(String folder) {
+            return Stream.of(
+                            relative,
+                            Path.of("/", folder).relativize(Path.of(absolute)).toString())
+                    .anyMatch(DEFAULT_NAME.asMatchPredicate());
+        }
+
         boolean isIn(List<Source> others) {
             return others.stream()
                     .anyMatch(other -> absolute.equals(other.absolute) || relative.equals(other.relative));

@@ -62,6 +62,11 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
                 fixedPorts,
                 state.isUp() ? ownEndpoints(listed) : List.of(),
                 hostTargets(publication, listed),
+                new Replica.Addresses(
+                        state.isUp()
+                                ? addresses(inspected, "/IPAddress", "/GlobalIPv6Address", "/MacAddress")
+                                : List.of(),
+                        addresses(inspected, "/IPAMConfig/IPv4Address", "/IPAMConfig/IPv6Address")),
                 new Replica.Mounts(mounts(inspected, "volume", "Name"), mounts(inspected, "bind", "Source")),
                 origin(inspected, DrainingName.original(publication.container().name())));
     }
@@ -103,6 +108,12 @@ public record ReplicaReader(Function<RunningContainer, Publication> rules, Funct
             listed.exposed().forEach(port -> endpoints.add(new Member(address, port.number())));
         });
         return endpoints;
+    }
+
+    private static List<NetworkAddress> addresses(JsonNode inspected, String... fields) {
+        return inspected.at("/NetworkSettings/Networks").properties().stream()
+                .flatMap(network -> NetworkAddress.read(network.getKey(), network.getValue(), fields))
+                .toList();
     }
 
     private static Map<String, String> mounts(JsonNode inspected, String type, String source) {

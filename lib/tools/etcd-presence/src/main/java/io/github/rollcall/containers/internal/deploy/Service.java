@@ -23,8 +23,13 @@ public record Service(ServiceHost host, MemberSource aws, DeployRequest request,
 
     HandoverRule observe(Predicate<Replica> isGoing, Predicate<Replica> isStaying) {
         List<Replica> all = host.replicas();
-        List<Replica> going = all.stream().filter(isGoing).toList();
-        List<Replica> staying = all.stream().filter(isStaying).toList();
+        return observe(
+                all.stream().filter(isGoing).toList(),
+                all.stream().filter(isStaying).toList());
+    }
+
+    /** Reads only AWS. */
+    HandoverRule observe(List<Replica> going, List<Replica> staying) {
         Stream<Announcement> members = HandoverRule.membersToRead(going, staying)
                 .filter(member -> !request.unverified().contains(member.balancerName()));
         return new HandoverRule(going, staying, MemberStates.read(aws, members));

@@ -1,6 +1,9 @@
 package io.github.rollcall.containers.internal.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param skippedJobs the hooks and the one-off services that {@code docker compose up} would run
  * @param providers the dependencies that a plugin of Compose provides
+ * @param fixedAddresses the addresses that each replica gets. Docker's description does not tell a fixed MAC address from a generated one.
  */
 @NullMarked
 public record ServiceDefinition(
@@ -20,7 +24,8 @@ public record ServiceDefinition(
         boolean hasContainerName,
         List<String> skippedJobs,
         boolean hasDependencies,
-        List<String> providers) {
+        List<String> providers,
+        List<NetworkAddress> fixedAddresses) {
     /** Reads the output of {@code docker compose config --format json}. */
     static ServiceDefinition of(JsonNode configuration, String service) {
         JsonNode settings = configuration.path("services").path(service);
@@ -43,6 +48,41 @@ public record ServiceDefinition(
                         .map(Map.Entry::getKey)
                         .filter(name ->
                                 configuration.path("services").path(name).has("provider"))
-                        .toList());
+                        .toList(),
+                fixedAddresses(configuration, settings));
+    }
+
+    /** Returns the service's settings for each of its networks, by Docker's name of the network. The primary network comes first. */
+    static Map<String, JsonNode> networks(JsonNode configuration, JsonNode settings) {
+        Map<String, JsonNode> networks = new LinkedHashMap<>();
+        String mode = settings.path("network_mode").asText();
+        if (!mode.isEmpty() && !mode.contains(":")) {
+            networks.put(mode.equals("default") ? "bridge" : mode, MissingNode.getInstance());
+        }
+        // Compose prints the networks in alphabetical order, which also decides between equal priorities.
+        settings.path("networks").properties().stream()
+                .sorted(Comparator.comparingInt(
+                        one -> -one.getValue().path("priority").asInt()))
+                .forEach(one -> networks.put(
+                        configuration
+                                .path("networks")
+                                .path(one.getKey())
+                                .path("name")
+                                .asText(),
+                        one.getValue()));
+        return networks;
+    }
+
+    private static List<NetworkAddress> fixedAddresses(JsonNode configuration, JsonNode settings) {
+        Map<String, JsonNode> networks = networks(configuration, settings);
+        Stream<NetworkAddress> ofNetworks = networks.entrySet().stream()
+                .flatMap(one -> NetworkAddress.read(
+                        one.getKey(), one.getValue(), "/ipv4_address", "/ipv6_address", "/mac_address"));
+        // The service's own mac_address is the default for its primary network.
+        Stream<NetworkAddress> ofService = networks.entrySet().stream()
+                .limit(1)
+                .filter(primary -> !primary.getValue().has("mac_address"))
+                .flatMap(primary -> NetworkAddress.read(primary.getKey(), settings, "/mac_address"));
+        return Stream.concat(ofNetworks, ofService).toList();
     }
 }

@@ -2,12 +2,20 @@ package io.github.rollcall.containers.internal.deploy;
 
 import io.github.rollcall.tool.RollcallException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads and changes the containers of one service. Every method has a timeout, and throws a {@link RollcallException} if it fails. */
 @NullMarked
 public interface ServiceHost {
+    /**
+     * A service that depends on this service.
+     *
+     * @param expectsRestart whether {@code docker compose up} would restart it after a change of this service
+     */
+    record Client(String name, boolean isAnnounced, boolean expectsRestart) {}
+
     /** Excludes other deployments of the service until the command ends. The result is pending if the lock is busy. */
     Clearance tryLock();
 
@@ -17,8 +25,11 @@ public interface ServiceHost {
     /** Returns all replicas, including the stopped ones. A container of {@code docker compose run} is not a replica. */
     List<Replica> replicas();
 
-    /** Returns the announced services that depend on this service. */
-    List<String> announcedClients();
+    /** Returns the replica that Compose would create, and changes nothing. Returns nothing if the image is not on this host. */
+    Optional<Replica> preview();
+
+    /** Returns the running services that depend on this service. */
+    List<Client> clients();
 
     /** Returns the references of running containers to these replicas. */
     List<Reference> referencesTo(List<Replica> replicas);
@@ -28,9 +39,6 @@ public interface ServiceHost {
 
     /** Creates replicas up to this number, without starting them. */
     void create(int total);
-
-    /** Like {@link #create}, but returns false instead of pulling or building a missing image. It finishes despite a signal. */
-    boolean createFromLocalImage(int total);
 
     /** Removes a replica that has never started, and its anonymous volumes. */
     void discard(Replica replica);

@@ -3,6 +3,7 @@ package io.github.rollcall.containers.internal.deploy;
 import static io.github.rollcall.containers.internal.deploy.Objection.refusal;
 import static io.github.rollcall.containers.internal.deploy.Objection.warning;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,15 +28,25 @@ import org.jspecify.annotations.NullMarked;
  * Aliases, including the service's name   taken over
  * Labels: a forgotten project folder      warning, because that folder has the .env file
  * Mounts: volume                          taken over if it has the same name; otherwise a warning
- * Mounts: bind                            refusal if it changes with a forgotten project folder; otherwise intended
+ * Mounts: bind                            refusal if it moves with a forgotten project folder; otherwise intended
  * Mounts: tmpfs, image                    harmless, because they hold no lasting data
  * PortBindings: range or any port         taken over by the announcement
  * PortBindings: fixed port, kept          refusal, because two replicas cannot share it
  * PortBindings: fixed port, lost          refusal if the release announces the whole host; otherwise a warning
+ * Fixed IP address, kept                  refusal if two running replicas would have it
+ * Fixed MAC address, kept                 the same; only a warning if the release names no target
+ * Fixed IP address, lost                  warning
  * </pre>
+ *
+ * @param fixedAddresses the addresses that each new replica gets
  */
 @NullMarked
-record Takeover(List<Replica> old, List<Replica> created, List<Reference> references, DeployRequest request) {
+record Takeover(
+        List<Replica> old,
+        List<Replica> created,
+        List<NetworkAddress> fixedAddresses,
+        List<Reference> references,
+        DeployRequest request) {
     static final String COMPOSE_UP = "docker compose up, which causes a gap";
     static final String NEEDS_COMPOSE_UP = "the service needs " + COMPOSE_UP;
 
@@ -46,7 +57,9 @@ record Takeover(List<Replica> old, List<Replica> created, List<Reference> refere
                         old.stream().flatMap(this::volumes),
                         old.stream().flatMap(this::binds),
                         sharedPorts(),
-                        lostPorts())
+                        lostPorts(),
+                        sharedAddresses(),
+                        lostAddresses())
                 .flatMap(Function.identity())
                 .toList();
     }
@@ -122,6 +135,11 @@ record Takeover(List<Replica> old, List<Replica> created, List<Reference> refere
         }
         Map<String, String> next = release().mounts().binds();
         List<Objection> moved = changed(replica.mounts().binds(), next)
+                .filter(bind -> Path.of("/", release().origin().folder())
+                        .resolve(Path.of("/", folder).relativize(Path.of("/", bind.getValue())))
+                        .normalize()
+                        .toString()
+                        .equals(next.get(bind.getKey())))
                 .map(bind -> refusal(
                         "mounts",
                         "the old replicas have the project folder " + folder + ", and the source of " + bind.getKey()
@@ -165,6 +183,31 @@ record Takeover(List<Replica> old, List<Replica> created, List<Reference> refere
                         .map(remedy -> refusal("ports", problem, remedy))
                         .orElse(warning(
                                 "ports", problem, "if a client or a proxy needs that port number, keep the port")));
+    }
+
+    /** Docker starts no second container with the same IP address. A shared MAC address misdirects the packets of both. */
+    private Stream<Objection> sharedAddresses() {
+        String remedy = "if nothing needs that address, remove it from the service; otherwise " + NEEDS_COMPOSE_UP;
+        return fixedAddresses.stream()
+                .filter(address -> created.size() > 1
+                        || old.stream()
+                                .anyMatch(one -> one.addresses().current().contains(address)))
+                .map(address -> address.isMac() && release().members().isEmpty()
+                        ? warning(
+                                "addresses",
+                                "two replicas will have " + address.describe() + ", so their connections can fail",
+                                "")
+                        : refusal("addresses", "two replicas cannot share " + address.describe(), remedy));
+    }
+
+    private Stream<Objection> lostAddresses() {
+        return old.stream()
+                .flatMap(one -> one.addresses().fixed().stream())
+                .filter(address -> !fixedAddresses.contains(address))
+                .map(address -> warning(
+                        "addresses",
+                        "no new replica has " + address.describe(),
+                        "if a client uses that address, change it to the service's name"));
     }
 
     /** Returns the remedy for a fixed port, if a target sends traffic to the host without learning a port from the release. */
