@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs examples/compose/deploy.sh with the real Compose. {@link DeployInterruptionTest} interrupts it at every step. */
 @Order(3)
+@Tag(Tier.LONG)
 class ComposeDeployTest {
     private static final String FAST = "healthcheck: {interval: 500ms, timeout: 20s}, stop_grace_period: 1s";
     private static final String MTU = "{driver_opts: {com.docker.network.driver.mtu: '1400'}}";
@@ -100,7 +101,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void aChangedNetworkIsRefusedAndAnAddedNetworkIsDeployed() throws IOException {
         shop.override(FAST);
         shop.compose("up", "-d");
@@ -128,7 +128,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void aPostStartHookCausesNoWarningAndHidesNoChangedNetwork() throws IOException {
         shop.override(FAST + HOOK);
         shop.compose("up", "-d");
@@ -153,7 +152,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void aDryRunThatFailsBeforeTheHookStillWarns() throws IOException {
         shop.override(FAST + HOOK);
         shop.compose("up", "-d");
@@ -171,7 +169,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void pruningVolumesDuringADeploymentDoesNotFailIt() throws IOException {
         // The new replica is not healthy until the test has pruned the volumes.
         Path gate = Files.createDirectory(folder.resolve("gate"));
@@ -198,7 +195,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void aSkippedMigrationIsNamedWithACommandThatRunsIt() throws IOException {
         String file =
                 """
@@ -230,7 +226,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void skippedPreStartStepsCauseAWarning() throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
         // Compose omits a service with a profile from its configuration, unless the service is named.
@@ -254,7 +249,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void anImageIsBuiltOnceAndTheReplicasRunIt() throws IOException {
         Path context = Files.createDirectory(folder.resolve("context"));
         Files.writeString(context.resolve("Dockerfile"), "FROM nginx:stable-alpine\nLABEL built=yes\n");
@@ -294,7 +288,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void anAnnouncedProxyAndAChangedNumberOfReplicasCauseWarnings() throws IOException {
         String file =
                 """
@@ -324,7 +317,6 @@ class ComposeDeployTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void aMissingHealthCheckIsNamed() throws IOException {
         shop.override("healthcheck: !reset null");
         shop.compose("up", "-d");
@@ -342,7 +334,6 @@ class ComposeDeployTest {
 
     /** With {@code --dns}, a replica without a label is published, and its health check can read the marker in a script. */
     @Test
-    @Tag(Tier.LONG)
     void aFirstLabelStillWithdrawsAReplicaThatTestsTheMarker() throws IOException {
         shop.override("labels: !reset {}, healthcheck: {interval: 3s, timeout: 20s}");
         shop.compose("up", "-d", "--wait");

@@ -108,6 +108,7 @@ class ComposeFilesTest {
                 .orElseThrow();
     }
 
+    /** The script is frozen, so this is its only test outside {@code --all}. */
     @Test
     void aMissingFileIsRefusedAndTheManualsCommandDeploys() throws IOException {
         Path first = release("releases/1, old");
@@ -153,6 +154,7 @@ class ComposeFilesTest {
     }
 
     @Test
+    @Tag(Tier.LONG)
     void aNewFolderAnAddedFileAndDotEnvCauseNoMessage() throws IOException {
         Path first = release("1");
         Files.move(first.resolve("live.env"), first.resolve(".env"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disturbs examples/compose/deploy.sh at each of its commands and runs it again, with a script in place of Docker. */
-@Tag(Tier.SLOW)
+@Tag(Tier.LONG)
 class DeployInterruptionTest {
     private static final String SCRIPT = "examples/compose/deploy.sh";
 
@@ -30,7 +30,7 @@ class DeployInterruptionTest {
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "KILL", "error", "crash"})
     void aSecondRunEndsWithTwoNewReplicasAndNoRunWithdrawsTheLastOne(String fault) throws IOException {
-        for (int step = 1; ; step += Tier.size(6, 1)) {
+        for (int step = 1; ; step++) {
             Path world = world(step);
             ToolRunner.Run first =
                     deploy(world).env("STEP", "" + step).env("FAULT", fault).run();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how deploy.sh acts on the exit codes of etcd-presence, which {@code ReplacementRule} explains. */
-@Tag(Tier.SLOW)
+@Tag(Tier.LONG)
 class DeployTrafficTest {
     private static final String UNIT =
             """
