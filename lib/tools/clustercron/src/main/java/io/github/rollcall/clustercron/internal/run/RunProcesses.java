@@ -3,6 +3,7 @@ package io.github.rollcall.clustercron.internal.run;
 import io.github.rollcall.process.ChildProcess;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.RollcallException;
+import io.github.rollcall.tool.internal.ProcessEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.github.rollcall.clustercron.internal.run;
+package io.github.rollcall.tool.internal;
 
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -15,16 +15,30 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A live process, as {@code /proc/PID/stat} describes it.
  *
+ * @param name the first 15 bytes of the name of its program
  * @param start the clock ticks between the boot and its start
  */
 @NullMarked
-record ProcessEntry(long pid, long parent, long group, long session, long start) {
+public record ProcessEntry(
+        long pid, String name, long parent, long group, long session, long start, OnSigterm onSigterm) {
+    /** What the process does with SIGTERM. */
+    public enum OnSigterm {
+        DEFAULT,
+        CAUGHT,
+        IGNORED
+    }
+
     // These are positions among the fields that follow the name.
     private static final int THREADS = 17;
     private static final int START = 19;
+    private static final int IGNORED_SIGNALS = 30;
+    private static final int CAUGHT_SIGNALS = 31;
+
+    /** The bit of signal 15 in those masks. */
+    private static final long SIGTERM = 1L << 14;
 
     /** Lists the processes that this user can see. A process that has exited is left out, even if it has not been reaped. */
-    static List<ProcessEntry> all() {
+    public static List<ProcessEntry> all() {
         List<ProcessEntry> entries = new ArrayList<>();
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path folder : folders) {
@@ -36,6 +50,11 @@ record ProcessEntry(long pid, long parent, long group, long session, long start)
         return entries;
     }
 
+    /** Returns the process that has this ID, under the same conditions as {@link #all}. */
+    public static Optional<ProcessEntry> of(long pid) {
+        return read(Path.of("/proc", String.valueOf(pid)));
+    }
+
     private static Optional<ProcessEntry> read(Path folder) {
         String stat;
         try {
@@ -45,7 +64,7 @@ record ProcessEntry(long pid, long parent, long group, long session, long start)
         }
         // The name is in parentheses and can contain any character.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
-        if (fields.length <= START) {
+        if (fields.length <= CAUGHT_SIGNALS) {
             return Optional.empty();
         }
         // A process whose first thread has exited is shown as a zombie while its other threads run.
@@ -54,9 +73,18 @@ record ProcessEntry(long pid, long parent, long group, long session, long start)
                 ? Optional.empty()
                 : Optional.of(new ProcessEntry(
                         Long.parseLong(folder.getFileName().toString()),
+                        stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
                         Long.parseLong(fields[1]),
                         Long.parseLong(fields[2]),
                         Long.parseLong(fields[3]),
-                        Long.parseLong(fields[START])));
+                        Long.parseLong(fields[START]),
+                        onSigterm(fields)));
+    }
+
+    private static OnSigterm onSigterm(String[] fields) {
+        if ((Long.parseUnsignedLong(fields[CAUGHT_SIGNALS]) & SIGTERM) != 0) {
+            return OnSigterm.CAUGHT;
+        }
+        return (Long.parseUnsignedLong(fields[IGNORED_SIGNALS]) & SIGTERM) != 0 ? OnSigterm.IGNORED : OnSigterm.DEFAULT;
     }
 }
