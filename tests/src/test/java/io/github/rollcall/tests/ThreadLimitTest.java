@@ -14,6 +14,7 @@ import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.tool.internal.ProcessEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,14 +71,16 @@ class ThreadLimitTest extends ElbPresenceScene {
     }
 
     /** The capability lets the user read the jars in root's home. It does not lift the limit. */
-    ToolRunner.Run startLimited(ToolRunner tool) {
+    ToolRunner.Run startLimited(ToolRunner tool, String... launcher) {
         return closedAfterwards(tool.aws(aws.url())
                 .on(metadata.closingConnections())
                 .env("FOLDER", folder.toString())
                 .env("HOME", folder.toString())
                 .env("XDG_CACHE_HOME", null)
                 .env("XDG_STATE_HOME", null)
-                .args("--", "/usr/bin/python3", "-c", GREEDY)
+                .args("--")
+                .args(launcher)
+                .args("/usr/bin/python3", "-c", GREEDY)
                 .under("prlimit", "--nproc=60")
                 .under(
                         "setpriv",
@@ -120,6 +123,26 @@ class ThreadLimitTest extends ElbPresenceScene {
         assertThat(run.exit()).as("%s", run).isEqualTo(3);
         assertThat(moto.members(web)).isEmpty();
         assertThat(run.err()).contains("limit on threads").doesNotContain("error");
+    }
+
+    /** Java loses a signal at the limit, so the launcher lets its server use up the limit after the signal. */
+    @Test
+    void aStopAtTheLimitEndsALaunchedServer() {
+        String launcher = "cd \"$FOLDER\"; trap ': > take; until [ -e full ]; do :; done; exit 5' TERM;"
+                + " \"$@\" & echo launched >&2; wait";
+        ToolRunner.Run run = startLimited(tool("ElbPresence").args("--elb", web), "sh", "-c", launcher, "sh")
+                .says("launched")
+                .says("ready");
+        List<ProcessHandle> launched = run.handle().descendants().toList();
+
+        try {
+            assertThat(run.signal("TERM").exit()).as("%s", run).isEqualTo(5);
+
+            assertThat(launched).hasSize(2).allMatch(process -> ProcessEntry.of(process.pid())
+                    .isEmpty());
+        } finally {
+            launched.forEach(ProcessHandle::destroyForcibly);
+        }
     }
 
     @Test

@@ -96,7 +96,7 @@ final class PresenceDaemon implements Participant {
             // The command can use up the limit on threads. A departure needs one for each target, and one for its
             // warning. A wait for a turn needs one more.
             SpareThreads.OF_PROCESS.keep(targets.size() + (timing.takeTurns ? 2 : 1));
-            command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup::wake));
+            command = Optional.of(new SupervisedCommand(commandLine, shutdown, wakeup.timeline(), wakeup::wake));
             AbruptStop.warning(timing).ifPresent(warning -> log.warn(warning.detail() + "; " + warning.remedy()));
         }
         followsOutage = outageMark.isValid() && (commandLine.isEmpty() || command.isPresent());

@@ -4,6 +4,7 @@ import io.github.rollcall.process.ChildProcess;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
 import io.github.rollcall.tool.Shutdown;
+import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +28,14 @@ final class SupervisedCommand {
     private final ChildProcess child;
     private final CompletableFuture<Integer> ended;
     private final Shutdown shutdown;
+    private final Timeline timeline;
+
+    /** These are the processes that the command had just before {@link #stop} signalled it. */
+    private Descendants stopping = Descendants.NONE;
 
     /** Starts the command and forwards to it the signals that are no reason to leave. */
-    SupervisedCommand(List<String> command, Shutdown shutdown, Runnable exited) {
+    SupervisedCommand(List<String> command, Shutdown shutdown, Timeline timeline, Runnable exited) {
+        this.timeline = timeline;
         this.shutdown = shutdown;
         this.child = ChildProcess.start(command);
         this.ended = child.ended();
@@ -37,7 +43,7 @@ final class SupervisedCommand {
             shutdown.request("command ended with " + code);
             exited.run();
         });
-        shutdown.beforeHalt(child::kill);
+        shutdown.beforeHalt(this::kill);
         shutdown.forwardSignals(child::signal, "HUP", "USR1", "USR2", "WINCH", "CONT");
     }
 
@@ -51,7 +57,7 @@ final class SupervisedCommand {
     }
 
     /**
-     * Stops the command with the signal that this process received, or else with SIGTERM.
+     * Stops the command with the signal that this process received, or else with SIGTERM. It then stops the descendants that remain.
      *
      * @param departureCode the exit code for leaving the targets
      * @return the command's exit code, unless that would hide a failed departure behind a clean exit
@@ -62,12 +68,31 @@ final class SupervisedCommand {
         }
         // SIGHUP would only make a server reload its configuration.
         String signal = shutdown.signal().filter(name -> !name.equals("HUP")).orElse("TERM");
+        Descendants descendants = listForStop();
         if (!child.signal(signal)) {
             child.endsWithin(TIME_TO_EXIT);
             child.signal("TERM");
         }
         int code = ended.join();
+        descendants.stop(timeline);
         boolean isClean = code == ExitCode.OK || code == Shutdown.codeOf(signal);
         return isClean && departureCode != ExitCode.OK ? departureCode : code;
+    }
+
+    private synchronized Descendants listForStop() {
+        stopping = currentDescendants();
+        return stopping;
+    }
+
+    /** The lock keeps {@link #stop} from returning when the command is dead but its descendants have not been killed yet. */
+    private synchronized void kill() {
+        Descendants current = currentDescendants();
+        child.kill();
+        current.kill();
+        stopping.kill();
+    }
+
+    private Descendants currentDescendants() {
+        return isRunning() ? Descendants.of(child.process()) : Descendants.NONE;
     }
 }

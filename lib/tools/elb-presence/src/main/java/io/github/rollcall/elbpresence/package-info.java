@@ -15,6 +15,8 @@
  *   <li>A process undoes its predecessor's deregistration, whatever a read says: {@code DepartureMark}, {@code DepartureReversal}.
  *       Tested by {@code ReturnAfterDepartureTest}.
  *   <li>A second restart during an outage of AWS is recognized: {@code OutageMark}. Tested by {@code RestartInOutageTest}.
+ *   <li>Which processes of the command a stop signals, and in which order: {@code DescendantRule}. Tested by
+ *       {@code DescendantRuleTest}, {@code SupervisedCommandTest}.
  * </ul>
  */
 package io.github.rollcall.elbpresence;
