@@ -185,6 +185,9 @@ class UnitMistakesTest implements Systemd {
         "-- puma, ExecStop=/bin/kill $MAINPID|ExecStop=/bin/kill ${MAINPID}, '', ''",
         "-- puma, ExecStop=pumactl stop|ExecStop=, puma.path, ''",
         "-- puma, TURNS, '', ''",
+        "-- puma, WatchdogSec=30s, '', watchdog",
+        "-- puma, WatchdogSec=30s|WatchdogSec=0, '', ''",
+        "--soft-drain, WatchdogSec=30s, '', ''",
         "--soft-drain, ExecStop=pumactl stop, puma.socket, ''"
     })
     void aServerThatNeedsItsOwnUnitIsAWarning(String options, String settings, String trigger, String check)
@@ -287,7 +290,7 @@ class UnitMistakesTest implements Systemd {
     /** Returns what a command prints for {@code elb-presence@} with these options. */
     private static String output(List<String> command, String options) {
         if (command.contains("timespan")) {
-            return "us: 160000000\n";
+            return command.contains("0") ? "us: 0\n" : "us: 160000000\n";
         }
         return String.join(" ", command).contains("--check")
                 ? new Report(List.of(new Report.Row("region", Finding.ok("us-east-1")))).json()

@@ -33,6 +33,8 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code unit state}: The last run of the unit has failed. Warning.
  *   <li>{@code unit sections}: A setting is outside its section, as in a drop-in without {@code [Service]}. Warning; the
  *       setting is not applied.
+ *   <li>{@code unit values}: systemd ignores a line of {@code [Service]}, such as a number with a comment after it. Warning;
+ *       the setting is not applied.
  *   <li>{@code settings file}: A line starts with {@code export}, is not an assignment, or has a quote that is not closed.
  *       Warning.
  *   <li>{@code settings file}: A variable is unused, and resembles a known one or starts with {@code CLUSTERCRON_} or
@@ -42,6 +44,7 @@ import org.jspecify.annotations.NullMarked;
  *   <li>{@code stop timeout}: {@code TimeoutStopSec} does not exceed the time that the tool may need to stop. Warning.
  *   <li>{@code stop signal}: The tool runs a server, and {@code KillMode} or the stop signal defeats the drain. Warning.
  *   <li>{@code stop command}: The tool runs a server, and an {@code ExecStop=} does not use {@code $MAINPID}. Warning.
+ *   <li>{@code watchdog}: The tool runs a server, and feeds the unit's watchdog in its place. Warning.
  *   <li>{@code server socket}: The tool runs a server, which cannot get the unit's socket. Warning.
  *   <li>{@code taking turns}: The unit cannot tell a restart from a stop, or cannot extend its stop timeout. Warning.
  *   <li>{@code held services}: An active service is ordered after a service that waits for its turn. Warning.
@@ -61,7 +64,7 @@ public final class UnitCheck {
     /** The check of one command of the unit. An optional command can fail without preventing the start. */
     private record Command(List<String> words, boolean isOptional) {}
 
-    /** Runs {@code systemd-run} or {@code systemd-analyze}, and waits for it. */
+    /** Runs {@code systemd-run} or {@code systemd-analyze}, and waits for it. With {@code PIPE}, the output includes stderr. */
     interface Runner {
         Output run(List<String> command, Redirect errors);
     }
@@ -112,10 +115,14 @@ public final class UnitCheck {
                     null);
         }
         String id = shown.getOrDefault("Id", service);
-        return new UnitCheck(systemd, runner, systemd.read(id), shown).check(tool);
+        // The command takes a path, but finds the unit and its drop-ins in all of systemd's folders.
+        Output verified = runner.run(
+                List.of("systemd-analyze", "verify", "--man=no", "/etc/systemd/system/" + id), Redirect.PIPE);
+        RejectedValues rejected = new RejectedValues(systemd.read(id), verified.text());
+        return new UnitCheck(systemd, runner, rejected.accepted(), shown).check(tool, rejected);
     }
 
-    private Report check(ToolDefaults defaults) {
+    private Report check(ToolDefaults defaults, RejectedValues rejected) {
         String tool = defaults.name();
         List<Command> commands = Stream.of("ExecStartPre", "ExecStart")
                 .flatMap(key -> unit.values(key).stream()
@@ -134,7 +141,8 @@ public final class UnitCheck {
         if (UnitActivity.of(shown) == UnitActivity.FAILED) {
             rows.add(new Row("unit state", failedRun()));
         }
-        unit.ignoredSettings().ifPresent(ignored -> rows.add(new Row("unit sections", ignored)));
+        rejected.unit().ignoredSettings().ifPresent(ignored -> rows.add(new Row("unit sections", ignored)));
+        rejected.warning().ifPresent(warning -> rows.add(new Row("unit values", warning)));
         unit.values("EnvironmentFile").forEach(value -> settings(value).ifPresent(rows::add));
         RelatedUnits related = new RelatedUnits(systemd, unit);
         rows.addAll(related.rows());
@@ -149,6 +157,7 @@ public final class UnitCheck {
             if (daemons.stream().anyMatch(StopTimeCheck::runsServer)) {
                 StopSignalCheck.of(unit).ifPresent(warning -> rows.add(new Row("stop signal", warning)));
                 StopSignalCheck.ofStopCommands(unit).ifPresent(warning -> rows.add(new Row("stop command", warning)));
+                watchdog().ifPresent(warning -> rows.add(new Row("watchdog", warning)));
                 rows.addAll(related.serverSocket());
             }
             if (daemons.stream().anyMatch(StopTimeCheck::takesTurns)) {
@@ -280,10 +289,23 @@ public final class UnitCheck {
 
     /** Returns {@code TimeoutStopSec=} from the unit's files or systemd's default, unless it is infinite or malformed. */
     private Optional<Duration> stopLimit() {
-        String value = unit.settings().stream()
+        return timespan(unit.settings().stream()
                 .filter(setting -> setting.key().matches("Timeout(Stop)?Sec"))
                 .map(UnitFile.Setting::value)
-                .reduce(shown.getOrDefault("TimeoutStopUSec", "infinity"), (earlier, later) -> later);
+                .reduce(shown.getOrDefault("TimeoutStopUSec", "infinity"), (earlier, later) -> later));
+    }
+
+    private Optional<Finding> watchdog() {
+        return Optional.of(unit.last("WatchdogSec"))
+                .filter(value -> !value.isEmpty())
+                .flatMap(this::timespan)
+                .filter(limit -> !limit.isZero())
+                .map(limit -> Finding.warning(
+                        "WatchdogSec= watches elb-presence instead of the server, so a hung server is not restarted",
+                        "to watch the server, " + StopSignalCheck.FOLLOW_THE_SERVER));
+    }
+
+    private Optional<Duration> timespan(String value) {
         return MICROSECONDS
                 .matcher(runner.run(List.of("systemd-analyze", "timespan", "--", value), Redirect.DISCARD)
                         .text())
@@ -362,7 +384,8 @@ public final class UnitCheck {
     }
 
     private static Output run(List<String> command, Redirect errors) {
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors);
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectError(errors).redirectErrorStream(errors.equals(Redirect.PIPE));
         builder.environment().put("SYSTEMD_COLORS", "0");
         try {
             Process process = builder.start();

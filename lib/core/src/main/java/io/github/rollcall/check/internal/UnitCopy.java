@@ -44,12 +44,14 @@ final class UnitCopy {
         }
         for (Setting setting : unit.settings()) {
             if (setting.key().equals("Environment")) {
-                properties.add("Environment="
-                        + String.join(
-                                " ",
-                                unit.words(setting.value()).stream()
-                                        .map(UnitCopy::quote)
-                                        .toList()));
+                // systemd skips a word that is no assignment, but systemd-run would refuse it.
+                List<String> assignments = unit.words(setting.value()).stream()
+                        .filter(word -> word.matches("(?s)[A-Za-z_]\\w*=.*"))
+                        .map(UnitCopy::quote)
+                        .toList();
+                if (!assignments.isEmpty() || setting.value().isEmpty()) {
+                    properties.add("Environment=" + String.join(" ", assignments));
+                }
             } else if (!OMITTED.matcher(setting.key()).matches()) {
                 properties.add(setting.key() + "=" + unit.expand(setting.value()));
             }

@@ -37,17 +37,27 @@ record UnitFile(String name, List<Setting> all) {
      * One assignment. An empty value resets a list.
      *
      * @param section the name between the brackets, or an empty string if the file has no header before the assignment
+     * @param line the number of its last line in the file
      */
-    record Setting(String file, String section, String key, String value) {}
+    record Setting(String file, int line, String section, String key, String value) {
+        /** Names the assignment without its value, which may be a secret. */
+        String label() {
+            return Printable.escape(key) + "= in " + file;
+        }
+    }
 
     /** Parses the output of {@code systemctl cat}. */
     static UnitFile parse(String name, String text) {
         List<Setting> settings = new ArrayList<>();
-        String file = name;
+        String first = text.lines().findFirst().orElse("");
+        String file = first.startsWith("# /") ? first.substring(2) : name;
+        // The comment with a file's path precedes its line 1.
+        int number = -1;
         String section = "";
         String pending = "";
         // The last empty line ends a continuation at the end of the text.
         for (String raw : (text + "\n\n").lines().map(String::strip).toList()) {
+            number++;
             Matcher dropIn = DROP_IN.matcher(raw);
             boolean isNextFile = dropIn.matches();
             if (!isNextFile && (raw.startsWith("#") || raw.startsWith(";"))) {
@@ -65,12 +75,14 @@ record UnitFile(String name, List<Setting> all) {
             } else if (equals > 0) {
                 settings.add(new Setting(
                         file,
+                        number,
                         section,
                         line.substring(0, equals).strip(),
                         line.substring(equals + 1).strip()));
             }
             if (isNextFile) {
                 file = dropIn.group(1);
+                number = 0;
                 section = "";
             }
         }
@@ -117,11 +129,11 @@ record UnitFile(String name, List<Setting> all) {
                 .toList();
     }
 
-    /** Returns a warning if systemd ignores assignments because of their section. It shows no value, which may be a secret. */
+    /** Returns a warning if systemd ignores assignments because of their section. */
     Optional<Finding> ignoredSettings() {
         List<String> ignored = all.stream()
                 .filter(this::isIgnored)
-                .map(setting -> Printable.escape(setting.key()) + "= in " + setting.file())
+                .map(Setting::label)
                 .distinct()
                 .toList();
         return ignored.isEmpty()

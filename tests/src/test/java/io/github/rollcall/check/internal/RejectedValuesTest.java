@@ -1,0 +1,77 @@
+package io.github.rollcall.check.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The reasons are those of systemd 252. {@code WrappedServerBootTest} gets them from systemd. */
+class RejectedValuesTest {
+    private static final String FILE = "/lib/systemd/system/app.service";
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '>',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            LimitNOFILE=9 # x > Failed to parse resource value, ignoring: 9 # x > ``
+            MemoryMax=1G ; x > Invalid memory limit '1G ; x', ignoring: Invalid argument > ``
+            Nice= > Failed to parse nice priority '', ignoring: Invalid argument > ``
+            Foo=bar > Unknown key 'Foo' in section [Service], ignoring. > ``
+            MemoryLimit=1G > Unit uses MemoryLimit=; please use MemoryMax= instead. > MemoryLimit=1G
+            ReadWritePaths=/a/x # x /b > path is not absolute, ignoring: #|path is not absolute, ignoring: x > ReadWritePaths=/a/x /b
+            ReadWritePaths=x y > path is not absolute, ignoring: x|path is not absolute, ignoring: y > ``
+            Environment=A=b # x > Invalid environment assignment, ignoring: #|Invalid environment assignment, ignoring: x > Environment="A=b"
+            Environment=A=b don't > Invalid syntax, ignoring: A=b don't > Environment="A=b"
+            Environment="a b" > Invalid environment assignment, ignoring: a b > ``
+            Environment= > `` > Environment=
+            """)
+    void theCopyHasOnlyWhatSystemdApplies(String line, String reasons, String property) {
+        String log = Stream.of(reasons.split("\\|", -1))
+                .map(reason -> FILE + ":2: " + reason)
+                .collect(Collectors.joining("\n"));
+
+        UnitFile unit =
+                new RejectedValues(UnitFile.parse("app.service", "# " + FILE + "\n[Service]\n" + line), log).accepted();
+
+        assertThat(UnitCopy.properties(unit, Map.of())).isEqualTo(property.isEmpty() ? List.of() : List.of(property));
+    }
+
+    @Test
+    void aReasonAppliesOnlyToItsOwnLineAndFile() {
+        String dropIn = "/etc/systemd/system/app.service.d/own.conf";
+        UnitFile unit = UnitFile.parse(
+                "app.service",
+                """
+                # %s
+                [Service]
+                # A comment
+                KillMode=mixed
+                Nice=1
+
+                # %s
+                [Service]
+                KillMode=process \\
+                  secret
+                """
+                        .formatted(FILE, dropIn));
+
+        RejectedValues rejected = new RejectedValues(
+                unit,
+                dropIn + ":3: Failed to parse kill mode specification, ignoring: process    secret\n"
+                        + "/lib/systemd/system/other.service:4: Unknown key 'Foo' in section [Service], ignoring.\n");
+
+        assertThat(rejected.accepted().values("KillMode")).containsExactly("mixed");
+        assertThat(rejected.accepted().values("Nice")).containsExactly("1");
+        assertThat(rejected.warning().orElseThrow().detail())
+                .startsWith("systemd ignores KillMode= in " + dropIn + ", because")
+                .doesNotContain("secret");
+        assertThat(new RejectedValues(unit, "").warning()).isEmpty();
+    }
+}
