@@ -119,7 +119,7 @@ class CronCheckTest {
 
         assertThat(report.exit()).isZero();
         assertThat(report.row("job name").result()).isEqualTo("warning");
-        String name = report.row("job name").remedy().replaceFirst("add --job (true-\\w+),.*", "$1");
+        String name = report.row("job name").remedy().replaceFirst(".*add --job (true-\\w+);.*", "$1");
         InProcess named = slots.args("--job", name);
         assertThat(CheckReport.of(named.args("--check", "--json").args(job).run())
                         .checks())
@@ -140,7 +140,7 @@ class CronCheckTest {
             assertThat(report.exit()).isZero();
             assertThat(report.row("--grace").result()).isEqualTo("warning");
             assertThat(report.row("--grace").remedy()).contains("--grace");
-            assertThat(report.row("--grace").remedy().contains("--job")).isEqualTo(!line.startsWith(slots));
+            assertThat(report.row("--grace").remedy().contains("--slot")).isEqualTo(!line.startsWith(slots));
         }
         for (String line : List.of(slots + "--grace=2m asg self true", "elb " + moto.classic() + " true")) {
             assertThat(check(group.master(), line).run().out())

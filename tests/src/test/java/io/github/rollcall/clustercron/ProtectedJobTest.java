@@ -138,9 +138,10 @@ class ProtectedJobTest {
                 .run();
         CheckReport report = CheckReport.of(builder);
 
-        assertThat(report.row("protection").remedy())
-                .containsSubsequence("account", "If no instance of a group", "image", "remove " + OPTION);
-        assertThat(report.row("membership").remedy()).containsSubsequence("If this instance should", "add it");
+        assertThat(report.row("protection").remedy()).isEqualTo("check the AWS account and the region");
+        assertThat(report.row("membership").remedy())
+                .startsWith("check the name")
+                .doesNotContain("add");
 
         runJob(on(group.master()), 3);
         assertThat(aws.bodies(SET)).hasSize(2);

@@ -182,7 +182,7 @@ class S3StoreTest extends StoreContract {
         Run jobs = control("jobs");
         assertThat(jobs.exit()).isEqualTo(65);
         assertThat(jobs.err())
-                .containsSubsequence(name() + "/jobs/big/status", "if that object is not needed, delete it")
+                .containsSubsequence(name() + "/jobs/big/status", "check which program wrote that object")
                 .doesNotContain("next run");
 
         S3.deleteObject(request -> request.bucket(bucket).key("cron/jobs/big/status"));

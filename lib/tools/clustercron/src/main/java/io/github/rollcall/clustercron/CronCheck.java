@@ -97,8 +97,9 @@ public final class CronCheck {
     private Finding missingGrace() {
         return Finding.warning(
                 "a new instance can become the master before it has its crontab or timer, and then no node runs the job",
-                (cron.slot == null ? "add --job, --slot, --grace and a store" : "add --grace")
-                        + ", so that another node runs the job in that case");
+                cron.slot == null
+                        ? "with --slot and --grace, another node runs the job in that case; see docs/clustercron.md"
+                        : "add --grace, so that another node runs the job in that case");
     }
 
     /** This is not a warning, because it is the default, and the check cannot see the rest of the crontab line. */
@@ -132,8 +133,9 @@ public final class CronCheck {
         return Finding.warning(
                 "the name is derived from the command line, so the same command in another directory or for another user"
                         + " is the same job, and only one of them runs in a slot",
-                "add --job " + (isPlainPath ? job.name() : "with the name that 'clustercron jobs' prints")
-                        + ", which keeps the job's slots, history and pause; give each other job its own name");
+                "to keep this job's slots, history and pause, add --job "
+                        + (isPlainPath ? job.name() : "with the name that 'clustercron jobs' prints")
+                        + "; see docs/clustercron-reference.md#never-twice");
     }
 
     private Optional<Finding> ping() {

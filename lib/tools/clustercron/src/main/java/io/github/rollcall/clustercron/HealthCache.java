@@ -135,7 +135,7 @@ public final class HealthCache {
         check(
                 channel.size() <= LARGEST_FILE,
                 file,
-                "is larger than the limit of 4 MiB; delete it if it is clustercron's cache");
+                "is larger than the limit of 4 MiB; see docs/clustercron-reference.md#the-cache");
         InputStream in = Channels.newInputStream(channel.position(0));
         String text = new String(in.readNBytes(LARGEST_FILE), StandardCharsets.UTF_8);
         if (text.isEmpty()) {

@@ -63,7 +63,7 @@ class HostChecksTest {
     void aRedirectionIsCorrectedWithoutChangingASharedDirectory(@TempDir Path shared) {
         assertThat(problemsOf("job > " + shared)).singleElement().satisfies(finding -> assertThat(finding.remedy())
                 .startsWith("change the redirection")
-                .containsSubsequence("If no other program uses", "owner and mode"));
+                .doesNotContain("owner", "mode"));
 
         assertThat(problemsOf("job > " + shared + "/job.log")).isEmpty();
     }

@@ -102,7 +102,7 @@ public final class FleetChecks {
             return Finding.failed(
                     ExitCode.CONFIG,
                     self.id() + " is not a member of " + fleet + ", so it never runs the job",
-                    "check the name. If this instance should be a member now, add it");
+                    "check the name, and why this instance is not a member");
         }
         if (!election.isEligible()) {
             return Finding.warning(

@@ -71,8 +71,7 @@ public final class JobCommandCheck {
                 .distinct()
                 .forEach(problem -> findings.add(Finding.warning(
                         problem + ", so the shell does not start the command that is redirected",
-                        "change the redirection, or create the path for this user. If no other program uses the path, you can"
-                                + " also correct its owner and mode")));
+                        "change the redirection, or create the path for this user")));
         return findings;
     }
 

@@ -53,8 +53,7 @@ public final class TimeZoneCheck {
                 return Finding.warning(
                         "on " + LocalDate.ofInstant(times.get(i), own) + " the slots follow " + name + " at "
                                 + format(own) + ", but the host is at " + format(host.get(i)),
-                        "if --time-zone is the host's zone, update Java and tzdata; otherwise a schedule in local time needs"
-                                + " that zone, but the change can repeat or skip a run, so follow"
+                        "if --time-zone is the host's zone, update Java and tzdata; to change the option, follow"
                                 + " docs/clustercron-runbook.md#changing-the-slots");
             }
         }

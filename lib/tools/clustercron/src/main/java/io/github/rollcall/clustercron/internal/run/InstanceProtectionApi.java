@@ -34,8 +34,7 @@ public record InstanceProtectionApi(Supplier<AwsClients> aws, Supplier<String> i
                 .orElseThrow(() -> RollcallException.withRemedy(
                         ExitCode.CONFIG,
                         id + " is not in an Auto Scaling group in " + aws.get().region(),
-                        "check the AWS account and the region. If no instance of a group will use these settings or an image of"
-                                + " this host, remove --protect-from-scale-in",
+                        "check the AWS account and the region",
                         null));
     }
 

@@ -80,7 +80,7 @@ final class JobObjects {
                     ExitCode.DATA,
                     "nothing was deleted: clustercron does not recognize "
                             + objects.location().url(key)
-                            + " as its own; if that object is not needed, delete it with 'aws s3 rm'");
+                            + " as its own; check which program wrote it");
         }
         return stored;
     }

@@ -145,8 +145,7 @@ public final class S3JobStore implements JobStore {
             return objects.read(key);
         } catch (RollcallException e) {
             throw e.exit() == ExitCode.DATA
-                    ? RollcallException.withRemedy(
-                            e.exit(), e.problem(), "if that object is not needed, delete it with 'aws s3 rm'", e)
+                    ? RollcallException.withRemedy(e.exit(), e.problem(), "check which program wrote that object", e)
                     : e;
         }
     }

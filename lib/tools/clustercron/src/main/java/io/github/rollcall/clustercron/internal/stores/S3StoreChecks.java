@@ -150,8 +150,7 @@ public final class S3StoreChecks {
         return Finding.failed(
                 ExitCode.CONFIG,
                 location + " does not honor If-None-Match and If-Match, so jobs could run twice",
-                "use Amazon S3, a store with conditional writes, or etcd; for existing jobs, follow"
-                        + " docs/clustercron-runbook.md#changing-the-store");
+                "to move to Amazon S3 or etcd, follow docs/clustercron-runbook.md#changing-the-store");
     }
 
     private boolean deleteProbe() {

@@ -40,8 +40,7 @@ public record S3StoreSettings(StoreLayout layout, Encryption encryption, PrefixG
                 ExitCode.USAGE,
                 "--no-overlap cannot be used with " + layout + ", because S3 has no leases that release the lock of a"
                         + " dead node",
-                "use --store etcd for a new job; an existing job can run twice in another store, so follow"
-                        + " docs/clustercron-runbook.md#changing-the-store",
+                "to move the job to etcd, follow docs/clustercron-runbook.md#changing-the-store",
                 null);
     }
 
