@@ -176,7 +176,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         assertThat(run.exit()).isEqualTo(69);
         assertThat(run.err())
                 .contains("hop limit")
-                .contains("--http-put-response-hop-limit 2")
+                .contains("docs/operating-reference.md#this-instance")
                 .contains("--instance-id");
     }
 
@@ -198,7 +198,7 @@ class ElbPresenceFaultsTest extends ElbPresenceScene {
         Run run = elbPresence("--elb", "web", "--startup-patience", "0s").run();
 
         assertThat(run.exit()).isEqualTo(77);
-        assertThat(run.err()).contains(words, "; if it is turned off, see aws ec2 modify-instance-metadata-options");
+        assertThat(run.err()).contains(words, "; check whether it is turned off");
     }
 
     @Test

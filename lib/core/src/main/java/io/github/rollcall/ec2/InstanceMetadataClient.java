@@ -218,8 +218,7 @@ public final class InstanceMetadataClient {
         }
         String what = "returned HTTP " + status + " for /latest/" + path;
         if (status == 401 || status == 403) {
-            String remedy =
-                    "if it is turned off, see aws ec2 modify-instance-metadata-options, or specify --instance-id";
+            String remedy = "check whether it is turned off, or specify --instance-id";
             throw RollcallException.withRemedy(ExitCode.REFUSED, subject() + what, remedy, null);
         }
         throw failure(ExitCode.UNAVAILABLE, what);
@@ -233,8 +232,8 @@ public final class InstanceMetadataClient {
             what = "is unreachable (" + e.getMessage() + ")";
         } else if (path.equals(TOKEN_PATH)) {
             what = "did not respond to the token request within " + Durations.format(timeout)
-                    + "; in a bridged container the hop limit is the likely cause: allow 2 hops (aws ec2"
-                    + " modify-instance-metadata-options --http-put-response-hop-limit 2), or use the host's network";
+                    + "; in a bridged container, the likely cause is the hop limit;"
+                    + " see docs/operating-reference.md#this-instance";
             remedy = "alternatively, " + USE_OPTIONS;
         } else {
             what = "did not respond within " + Durations.format(timeout);

@@ -107,24 +107,9 @@ class UnitMistakesTest implements Systemd {
         assertThat(related.heldServices()).singleElement().satisfies(row -> {
             assertThat(row.finding().result()).hasToString("warning");
             assertThat(row.finding().detail()).contains("stay down").endsWith(": a\\x2db.service, app.service");
-            assertThat(row.finding().remedy()).contains("Before=" + waiting, "systemctl cat");
+            assertThat(row.finding().remedy())
+                    .isEqualTo("see docs/elb-presence-reference.md#other-services-on-the-host");
         });
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "elb-presence@docker.service, docker.service, 'keep the order, and follow that service instead'",
-        "server-with-presence.service, server-with-presence.service, 'keep the order;'"
-    })
-    void aServiceThatNeedsTheWaitingOneKeepsItsOrder(String unit, String waiting, String advice) {
-        shown.put(waiting, Map.of("Before", "web.service"));
-        shown.put("web.service", Map.of("ActiveState", "active", "Type", "simple"));
-
-        assertThat(new RelatedUnits(this, example(unit, "")).heldServices())
-                .singleElement()
-                .satisfies(row -> assertThat(row.finding().remedy())
-                        .startsWith("if a service needs " + waiting)
-                        .containsSubsequence(advice, "for a backend that runs without it", "Before=" + waiting));
     }
 
     @ParameterizedTest

@@ -150,7 +150,7 @@ class HeldServicesBootTest extends TurnScene {
         var withBackend = host.guest().run(check);
 
         assertThat(plain.out()).contains("taking turns").doesNotContain("held services");
-        assertThat(withBackend.out()).contains("held services", "app.service", "Before=nginx.service");
+        assertThat(withBackend.out()).contains("held services", "app.service", "#other-services-on-the-host");
         assertThat(withBackend.exit()).isEqualTo(plain.exit());
     }
 

@@ -89,7 +89,7 @@ class UnitRemediesBootTest extends WebScene {
         assertThat(check("elb-presence", "elb-presence@app")
                         .row("followed service")
                         .remedy())
-                .containsSubsequence("correct the cause", "start it", "stop a server", "only if it blocks");
+                .isEqualTo("see systemctl status app.service");
         guest.sh("touch /etc/app.conf; systemctl start app");
 
         assertThat(check("elb-presence", "elb-presence@app")
@@ -120,7 +120,7 @@ class UnitRemediesBootTest extends WebScene {
 
         // The job reads the variable, and the timer's schedule is not wanted, so neither remedy asks for a step.
         CheckReport report = check("clustercron", "clustercron@a");
-        assertThat(report.row("settings file").remedy()).contains("keep a variable that your job");
+        assertThat(report.row("settings file").remedy()).startsWith("to correct a line, see");
         assertThat(report.row("timer").remedy()).startsWith("if the job should run on this timer's schedule");
         guest.sh("systemctl mask clustercron@a.timer");
         assertThat(check("clustercron", "clustercron@a").row("timer").remedy())

@@ -22,8 +22,7 @@ import org.jspecify.annotations.NullMarked;
 final class HttpPortCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_METRICS_BYTES = 16 * 1024 * 1024;
-    private static final String OTHER_PORT =
-            "choose another port, or stop the program that uses the port if it is not needed";
+    private static final String OTHER_PORT = "choose another port";
 
     private HttpPortCheck() {}
 

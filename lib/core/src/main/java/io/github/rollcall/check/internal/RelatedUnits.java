@@ -95,21 +95,8 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                         "these services are ordered after " + name
                                 + ", so they stay down during its wait for a turn if they are restarted too: "
                                 + String.join(", ", held),
-                        remedyForHeld(name)));
-    }
-
-    /**
-     * Returns the remedies for both kinds of held service. The units do not show the kind: a backend can have {@code Requires=} on
-     * its proxy, and a container's unit can lack it. With the reverse order, a container's unit and Docker wait for each other.
-     */
-    private String remedyForHeld(String name) {
-        String ifNeeded = name.equals(service.name())
-                ? ", keep the order"
-                : ", as a container needs Docker, keep the order, and follow that service instead if it serves the requests";
-        return "if a service needs " + name + " to start or stop" + ifNeeded
-                + "; for a backend that runs without it, replace the order with Before=" + name
-                + " in the file that has it (see systemctl cat), because a drop-in cannot remove an order"
-                + "; see docs/elb-presence-reference.md#other-services-on-the-host";
+                        // The units do not show whether a service can run without the waiting one.
+                        "see docs/elb-presence-reference.md#other-services-on-the-host"));
     }
 
     private boolean isActiveDaemon(String name) {
@@ -158,9 +145,7 @@ record RelatedUnits(Systemd systemd, UnitFile service) {
                 ? Optional.of(Finding.warning(
                         name
                                 + " has failed, which takes this host out of service, even if the server runs outside systemd",
-                        "see systemctl status " + name
-                                + ", correct the cause, and start it; stop a server that was started without systemd only if it blocks the start of "
-                                + name))
+                        "see systemctl status " + name))
                 : Optional.empty();
     }
 

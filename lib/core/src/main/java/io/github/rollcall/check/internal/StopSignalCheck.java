@@ -53,6 +53,6 @@ final class StopSignalCheck {
                 ? Optional.empty()
                 : Optional.of(Finding.warning(
                         "ExecStop= runs before the drain, so requests fail if it stops the server",
-                        "if it does, remove it, or " + FOLLOW_THE_SERVER));
+                        "if it does, " + FOLLOW_THE_SERVER));
     }
 }

@@ -44,13 +44,12 @@ final class StopTimeCheck {
         if (limit.isZero() || limit.compareTo(needed) > 0) {
             return Optional.empty();
         }
-        return Optional.of(
-                Finding.warning(
-                        "TimeoutStopSec is " + Durations.format(limit) + ", but a stop can take "
-                                + Durations.format(needed) + ", so systemd may kill " + tool.name()
-                                + " while requests still arrive",
-                        "set TimeoutStopSec=" + needed.plus(MARGIN).toSeconds()
-                                + "s with systemctl edit, or shorten the tool's waits; see docs/install.md#changing-a-setting"));
+        return Optional.of(Finding.warning(
+                "TimeoutStopSec is " + Durations.format(limit) + ", but a stop can take "
+                        + Durations.format(needed) + ", so systemd may kill " + tool.name()
+                        + " while requests still arrive",
+                "set TimeoutStopSec=" + needed.plus(MARGIN).toSeconds()
+                        + "s with systemctl edit; see docs/install.md#changing-a-setting"));
     }
 
     /** Returns true if the command waits for its turn after a signal. */

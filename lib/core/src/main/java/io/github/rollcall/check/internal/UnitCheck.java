@@ -171,14 +171,10 @@ public final class UnitCheck {
         return new Report(rows);
     }
 
-    /** The remedy does not start a oneshot, which would run a job or remove a member. */
     private Finding failedRun() {
         return Finding.warning(
                 "the last run of " + unit.name() + " has failed (" + shown.get("Result") + ")",
-                "see journalctl -u " + unit.name()
-                        + (unit.last("Type").equals("oneshot")
-                                ? ""
-                                : "; if the unit should run, correct the cause and start it"));
+                "see journalctl -u " + unit.name());
     }
 
     private Finding files() {
@@ -215,12 +211,11 @@ public final class UnitCheck {
             List<String> problems = SettingsFile.problems(unit, TextFiles.read(file));
             return problems.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(
-                            new Row(
-                                    "settings file",
-                                    Finding.warning(
-                                            file + ": " + String.join("; ", problems),
-                                            "correct these lines, but keep a variable that your job or server reads; see docs/install.md#changing-a-setting")));
+                    : Optional.of(new Row(
+                            "settings file",
+                            Finding.warning(
+                                    file + ": " + String.join("; ", problems),
+                                    "to correct a line, see docs/install.md#changing-a-setting")));
         } catch (RollcallException e) {
             return Optional.of(new Row("settings file", Finding.notChecked(e.problem())));
         } catch (IOException e) {
