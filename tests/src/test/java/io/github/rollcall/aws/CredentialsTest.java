@@ -238,7 +238,7 @@ class CredentialsTest extends AwsScene {
         assertThat(callers()).containsExactly(ELB + " AKIABOTO", ELB + " " + INSTANCE_KEY);
         assertThat(run.err())
                 .contains("warning: AWS does not know the access key in " + boto + "; using the instance role")
-                .contains("if no other program uses the key, remove it");
+                .doesNotContain("remove");
         // Another program needs the key, so it stays in the file.
         assertThat(probe("--boto").run().exit()).isZero();
 

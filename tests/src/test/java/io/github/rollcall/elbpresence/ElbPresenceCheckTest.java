@@ -201,8 +201,12 @@ class ElbPresenceCheckTest {
         InProcess check = check("--target-group", "api");
 
         assertThat(row(check.args("--drain-timeout", "60s"), "tg/api drain").remedy())
-                .startsWith("increase --drain-timeout")
-                .endsWith("If every request is shorter, you can reduce the deregistration delay instead");
+                .isEqualTo("see docs/lifecycle.md#choosing-the-timeouts");
+        // The shipped units watch for Spot notices on every host.
+        assertThat(row(check.args("--drain-timeout", "6m", "--leave-on", "spot"), "tg/api drain")
+                        .remedy())
+                .startsWith("an On-Demand Instance needs no change")
+                .doesNotContain("reduce");
         assertThat(row(check.args("--drain-timeout", "6m"), "tg/api drain").result())
                 .isEqualTo("ok");
     }
@@ -225,7 +229,8 @@ class ElbPresenceCheckTest {
 
         assertThat(row(check("--target-group", "api-old"), "tg/api-old listener")
                         .remedy())
-                .startsWith("check the name. If it should receive traffic now, add it to a listener");
+                .startsWith("check the name")
+                .doesNotContain("add");
         assertThat(row(check("--target-group", "api"), "tg/api listener").result())
                 .isEqualTo("ok");
     }
@@ -236,7 +241,8 @@ class ElbPresenceCheckTest {
 
         try (MetadataServer builder = MetadataServer.of("i-0b11de0123456789a", "10.0.0.9")) {
             assertThat(row(check.on(builder), "Auto Scaling group").remedy())
-                    .containsSubsequence("account", "If no instance of a group", "image", "remove --launch-hook");
+                    .contains("account", "docs/lifecycle.md#troubleshooting")
+                    .doesNotContain("remove");
         }
         assertThat(row(check, "hook/drain complete").result()).isEqualTo("ok");
     }
@@ -248,7 +254,8 @@ class ElbPresenceCheckTest {
         assertThat(CheckReport.of(check.env("AWS_EC2_METADATA_DISABLED", "true").run())
                         .with("failed"))
                 .extracting(CheckReport.Row::remedy)
-                .anyMatch(remedy -> remedy.matches("make .* reachable. If .* outside EC2, use --leave-on none.*"));
+                .contains("see docs/lifecycle.md#troubleshooting")
+                .noneMatch(remedy -> remedy.contains("--leave-on none"));
         assertThat(check.run().exit()).isZero();
     }
 
@@ -280,7 +287,7 @@ class ElbPresenceCheckTest {
         assertThat(CheckReport.of(strict.run()).with("failed"))
                 .singleElement()
                 .asString()
-                .contains("add --soft-drain");
+                .contains("docs/lifecycle.md#choosing-the-timeouts");
         assertThat(CheckReport.of(soft.run()).row("tg/api drain").result()).isEqualTo("ok");
         CheckReport spot = CheckReport.of(soft.args("--leave-on", "spot").run());
         assertThat(spot.exit()).isZero();

@@ -247,12 +247,12 @@ class PresenceDaemonTest {
 
     @ParameterizedTest
     @CsvSource({
-        "60,  '',                 ''",
-        "300, '',                 deregistration delay",
-        "60,  --linger 100s,      deregistration delay",
-        "300, --drain-timeout 3m, reduce --drain-timeout"
+        "60,  '',                 0",
+        "300, '',                 1",
+        "60,  --linger 100s,      1",
+        "300, --drain-timeout 3m, 1"
     })
-    void aDrainThatOutlastsASpotNoticeCausesOneWarning(int delay, String timing, String advice) {
+    void aDrainThatOutlastsASpotNoticeCausesOneWarning(int delay, String timing, int warnings) {
         api.deregistrationDelay(ofSeconds(delay));
 
         String log = InProcess.logOf(() -> {
@@ -263,8 +263,8 @@ class PresenceDaemonTest {
         });
 
         assertThat(log.lines().filter(line -> line.contains("before the deadline")))
-                .hasSize(advice.isEmpty() ? 0 : 1)
-                .allMatch(line -> line.contains(advice));
+                .hasSize(warnings)
+                .allMatch(line -> line.contains("docs/lifecycle.md#choosing-the-timeouts") && !line.contains("reduce"));
     }
 
     @ParameterizedTest

@@ -68,8 +68,10 @@ class SearchAndPortsTest {
 
         String warning =
                 elbPresence("--deregister-only", "--target-group", "api").run().err();
-        assertThat(warning).contains("if the same service").doesNotContain("--everywhere");
-        String added = warning.replaceFirst("(?s).* add (\\S+) to the list in --target-group.*", "$1");
+        assertThat(warning)
+                .contains("port 9000, 9001", "docs/elb-presence-runbook.md")
+                .doesNotContain("--everywhere");
+        String added = "api:9000,api:9001";
 
         assertThat(elbPresence("--deregister-only", "--target-group", "api," + added)
                         .run()
@@ -89,8 +91,8 @@ class SearchAndPortsTest {
                 .env("TARGET_GROUP", "api,admin")
                 .run()
                 .err();
-        assertThat(warning).contains("or in TARGET_GROUP if you use that variable");
-        String added = warning.replaceFirst("(?s).* add (\\S+) to the list.*", "$1");
+        assertThat(warning).contains("docs/elb-presence-runbook.md#troubleshooting");
+        String added = warning.replaceFirst("(?s).* still registered on port (\\d+) .*", "api:$1");
 
         api.with(ID);
         admin.with(ID);

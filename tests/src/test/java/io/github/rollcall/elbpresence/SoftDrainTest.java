@@ -91,7 +91,7 @@ class SoftDrainTest {
         String log = InProcess.logOf(() -> assertThat(stop(serve("--target-group api --drain-timeout 60s")))
                 .isEqualTo(new Exit(75, 60)));
 
-        assertThat(log).contains("not drained in 60s", "add --soft-drain");
+        assertThat(log).contains("not drained in 60s", "docs/lifecycle.md#choosing-the-timeouts");
     }
 
     @Test

@@ -74,7 +74,8 @@ class SupervisedCommandTest {
             assertThat(command.stop(0)).isEqualTo(143);
         });
 
-        assertThat(log.matches("(?s).*warning.*KillMode=mixed.*stopasgroup.*")).isEqualTo(warns);
+        assertThat(log.matches("(?s).*warning.*only elb-presence may get the stop signal.*"))
+                .isEqualTo(warns);
     }
 
     @Test

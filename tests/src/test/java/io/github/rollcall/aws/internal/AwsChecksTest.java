@@ -143,8 +143,8 @@ class AwsChecksTest {
         iam.answer(ACTION, request -> Response.error(403, "AccessDenied", "with an explicit deny"));
 
         assertThat(check().row("probe").remedy())
-                .startsWith("meet the conditions")
-                .endsWith("should not apply to this tool, change it");
+                .startsWith("check the conditions of the Deny statement")
+                .doesNotContain("allow");
         try (IamProxy vpcEndpoint =
                 IamProxy.before(iam.url()).answer(ACTION, request -> Response.error(400, "InvalidInstance", "no"))) {
             CheckReport report = CheckReport.of(checked().aws(vpcEndpoint.url()).run());

@@ -16,7 +16,6 @@ import org.jspecify.annotations.NullMarked;
 final class Ipv6Advice {
     private static final String ADVICE =
             "check the route and the security groups; if this subnet reaches AWS only over IPv6,"
-                    + " set AWS_USE_DUALSTACK_ENDPOINT=true and give Java the option -Djava.net.preferIPv6Addresses=system;"
                     + " see docs/operating-reference.md#hosts-with-only-ipv6";
 
     private static final Pattern NO_ROUTE =

@@ -155,7 +155,7 @@ public final class Lifecycle implements AutoCloseable {
      * Logs a warning if the current notice has a deadline and leaving cannot finish before it.
      *
      * @param needed how long the drain and the linger take from now
-     * @param advice what the operator can change, such as {@code reduce --linger}
+     * @param advice the end of the warning, such as a link to the manual
      * @return true if the warning was logged
      */
     public boolean warnIfLate(Duration needed, String advice) {

@@ -101,9 +101,9 @@ final class AddressLookup {
                 throw new RollcallException(ExitCode.CONFIG, problem);
             }
             Log.of("elb-presence")
-                    .warn(
-                            problem
-                                    + ", so target groups of type ip were not searched; add --private-ip to search them, unless another host has the address now");
+                    .warn(problem
+                            + ", so target groups of type ip were not searched; see"
+                            + " docs/elb-presence-reference.md#leaving-every-load-balancer");
         }
         return addresses.orElse(Map.of());
     }

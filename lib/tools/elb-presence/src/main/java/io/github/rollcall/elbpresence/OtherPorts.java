@@ -58,12 +58,9 @@ final class OtherPorts {
                 .toList();
         if (!ports.isEmpty()) {
             String list = ports.stream().map(String::valueOf).collect(Collectors.joining(", "));
-            String missing =
-                    ports.stream().map(port -> group.nameOrArn() + ":" + port).collect(Collectors.joining(","));
             target.log()
                     .warn("the instance is still registered on port " + list
-                            + " and may receive traffic there; if the same service listens there, add " + missing
-                            + " to the list in --target-group, or in TARGET_GROUP if you use that variable");
+                            + " and may receive traffic there; see docs/elb-presence-runbook.md#troubleshooting");
         }
         return !ports.isEmpty();
     }

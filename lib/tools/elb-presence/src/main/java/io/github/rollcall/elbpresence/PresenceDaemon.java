@@ -180,14 +180,14 @@ final class PresenceDaemon implements Participant {
     }
 
     private void warnIfLate() {
-        if (lifecycle.warnIfLate(timing.drainTimeout.plus(timing.linger), "reduce --drain-timeout or --linger")) {
+        String advice = "see docs/lifecycle.md#choosing-the-timeouts";
+        if (lifecycle.warnIfLate(timing.drainTimeout.plus(timing.linger), advice)) {
             return;
         }
         targets.stream()
                 .flatMap(target -> target.drainTime().stream())
                 .max(Comparator.naturalOrder())
-                .ifPresent(drain -> lifecycle.warnIfLate(
-                        drain.plus(timing.linger), "reduce the load balancer's deregistration delay or --linger"));
+                .ifPresent(drain -> lifecycle.warnIfLate(drain.plus(timing.linger), advice));
     }
 
     @Override

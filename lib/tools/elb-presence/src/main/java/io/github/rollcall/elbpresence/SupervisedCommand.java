@@ -22,8 +22,7 @@ final class SupervisedCommand {
 
     private static final String EARLY_EXIT =
             "the command exited before the instance had left, so requests may have failed;"
-                    + " make sure that only elb-presence gets the stop signal (systemd: KillMode=mixed, and no ExecStop= that stops"
-                    + " the command; supervisord: stopasgroup=false); see docs/elb-presence-reference.md#running-a-command";
+                    + " only elb-presence may get the stop signal; see docs/elb-presence-reference.md#running-a-command";
 
     private final ChildProcess child;
     private final CompletableFuture<Integer> ended;

@@ -53,8 +53,7 @@ final class Denial {
         Matcher explicit = EXPLICIT.matcher(message);
         if (explicit.find()) {
             String policy = explicit.group(1) == null ? "a policy" : policy(explicit.group(1), missing);
-            return "meet the conditions of the Deny statement for " + what + " in " + policy
-                    + ". If that statement should not apply to this tool, change it";
+            return "check the conditions of the Deny statement for " + what + " in " + policy;
         }
         Matcher notAllowed = NOT_ALLOWED.matcher(message);
         return "allow " + what + " in "

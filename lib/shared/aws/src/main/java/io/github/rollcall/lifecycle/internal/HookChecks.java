@@ -71,8 +71,7 @@ public final class HookChecks {
                 .orElseThrow(() -> RollcallException.withRemedy(
                         ExitCode.CONFIG,
                         "the instance " + id + " is not in an Auto Scaling group",
-                        "check the AWS account and the region. If no instance of a group will use these settings or an image of"
-                                + " this host, remove --launch-hook and --termination-hook",
+                        "check the AWS account and the region; see docs/lifecycle.md#troubleshooting",
                         null));
         return new Group(
                 sdk,

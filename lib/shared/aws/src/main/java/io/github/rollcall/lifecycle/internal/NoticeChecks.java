@@ -46,12 +46,7 @@ public final class NoticeChecks {
         try {
             return metadata.identity().id();
         } catch (RollcallException e) {
-            throw RollcallException.withRemedy(
-                    e.exit(),
-                    e.problem(),
-                    "make the metadata service reachable. If these settings are only for hosts outside EC2, use --leave-on none"
-                            + " and no hook",
-                    e);
+            throw RollcallException.withRemedy(e.exit(), e.problem(), "see docs/lifecycle.md#troubleshooting", e);
         }
     }
 

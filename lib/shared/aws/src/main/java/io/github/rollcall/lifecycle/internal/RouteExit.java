@@ -214,19 +214,16 @@ final class RouteExit {
             log.warn("the drain could not be confirmed; continuing", "reason", presumed.reason());
         } else if (result instanceof LeaveOutcome.TimedOut late) {
             if (limits.policy().unobservedDrain() == LeavePolicy.UnobservedDrain.FAILS) {
-                log.error("not drained in " + Durations.format(timeout) + remedyForLongDelay(), "last", late.reason());
+                log.error(
+                        "not drained in " + Durations.format(timeout) + "; see docs/lifecycle.md#choosing-the-timeouts",
+                        "last",
+                        late.reason());
             } else {
                 log.warn("not drained after --drain-timeout; continuing", "after", timeout, "reason", late.reason());
             }
         } else if (result instanceof LeaveOutcome.Withdrawn && !limits.isServing()) {
             log.info("stopped waiting for the drain because the command has exited");
         }
-    }
-
-    private String remedyForLongDelay() {
-        return limits.allowsSoftDrain() && limits.policy().softTimeout().isEmpty()
-                ? "; if the deregistration delay is longer, reduce it or add --soft-drain"
-                : "";
     }
 
     private Duration drainTimeout() {

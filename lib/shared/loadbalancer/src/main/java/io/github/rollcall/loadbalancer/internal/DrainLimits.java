@@ -17,17 +17,18 @@ import org.jspecify.annotations.NullMarked;
 public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpot, SoftDrain softDrain) {
     private static final Duration SPOT_NOTICE = Duration.ofMinutes(2);
 
+    /** A shorter delay or linger applies to every stop, and can cut requests off, so the manual has the conditions. */
+    private static final String SEE_TIMEOUTS = "see docs/lifecycle.md#choosing-the-timeouts";
+
     /** Whether {@code --soft-drain} applies to the command line. */
     public enum SoftDrain {
-        /** The tool or its mode has no soft drain. */
-        UNAVAILABLE,
         OFF,
         ON
     }
 
     /** Creates the limits of a tool that has no soft drain. */
     public DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpot) {
-        this(timeout, linger, leavesOnSpot, SoftDrain.UNAVAILABLE);
+        this(timeout, linger, leavesOnSpot, SoftDrain.OFF);
     }
 
     /** Compares a load balancer's deregistration delay with these limits. */
@@ -38,19 +39,14 @@ public record DrainLimits(Duration timeout, Duration linger, boolean leavesOnSpo
         if (missesTimeout && softDrain != SoftDrain.ON) {
             String detail = subject + " does not fit into --drain-timeout " + Durations.format(timeout)
                     + (missesSpot ? " or into a Spot notice of 2m" : "");
-            String orSoftDrain = softDrain == SoftDrain.OFF ? ", or add --soft-drain" : "";
-            String remedy = missesSpot
-                    ? "reduce the deregistration delay" + orSoftDrain
-                    : "increase --drain-timeout" + orSoftDrain
-                            + ". If every request is shorter, you can reduce the deregistration delay instead";
             return delay.equals(timeout)
-                    ? Finding.warning(detail, remedy)
-                    : Finding.failed(ExitCode.CONFIG, detail, remedy);
+                    ? Finding.warning(detail, SEE_TIMEOUTS)
+                    : Finding.failed(ExitCode.CONFIG, detail, SEE_TIMEOUTS);
         }
         if (missesSpot) {
             return Finding.warning(
                     subject + (linger.isZero() ? "" : " plus --linger") + " does not fit into a Spot notice of 2m",
-                    "reduce the deregistration delay" + (linger.isZero() ? "" : " or --linger"));
+                    "an On-Demand Instance needs no change; for a Spot Instance, " + SEE_TIMEOUTS);
         }
         if (missesTimeout) {
             return Finding.ok("with --soft-drain, a stop waits " + Durations.format(timeout) + " of " + subject);

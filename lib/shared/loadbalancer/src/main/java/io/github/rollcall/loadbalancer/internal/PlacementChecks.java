@@ -20,7 +20,7 @@ final class PlacementChecks {
                 : Finding.failed(
                         ExitCode.CONFIG,
                         "no listener forwards to it, so its members get no traffic and never become healthy",
-                        "check the name. If it should receive traffic now, add it to a listener or a rule of a load balancer");
+                        "check the name, and the listeners and rules of the load balancer");
     }
 
     static Finding vpc(ProbedTarget target, InstanceMetadataClient metadata) {
@@ -65,6 +65,6 @@ final class PlacementChecks {
                 ExitCode.CONFIG,
                 "this instance is in " + own.get() + ", but the load balancer has only "
                         + String.join(", ", new TreeSet<>(enabled)),
-                "add a subnet in " + own.get() + " to the load balancer");
+                "compare the subnets of the instance and of the load balancer");
     }
 }

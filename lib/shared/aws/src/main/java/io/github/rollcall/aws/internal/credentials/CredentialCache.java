@@ -130,9 +130,7 @@ public final class CredentialCache {
             hasConfiguredSource = false;
             if (!keys.identity().equals(reportedKey)) {
                 reportedKey = keys.identity();
-                Log.of("credentials")
-                        .warn(problem + "; using " + role.origin()
-                                + " instead; if no other program uses the key, remove it from that file");
+                Log.of("credentials").warn(problem + "; using " + role.origin() + " instead");
             }
             return entry;
         } catch (RollcallException e) {

@@ -104,7 +104,7 @@ final class S3Errors {
             case "InvalidObjectState" ->
                 misconfigured(
                         "the object is archived (InvalidObjectState)",
-                        "make it readable with 'aws s3api restore-object', and remove the rule that archives it",
+                        "make it readable with 'aws s3api restore-object'",
                         response);
             case "NoSuchBucket" ->
                 misconfigured("the bucket does not exist (NoSuchBucket)", "check its name", response);
