@@ -170,7 +170,7 @@ final class Target {
 
     /** Registers the instance unless the period is over, and returns whether AWS has accepted a registration. */
     boolean register(Period period) {
-        return inTurn(() -> {
+        return afterPreviousChange(() -> {
             try {
                 if (!change(period, found -> found.loadBalancer.register(List.of(found.member)))) {
                     return false;
@@ -193,7 +193,7 @@ final class Target {
 
     /** Deregisters the instance unless the period is over, and returns whether AWS has accepted a deregistration. */
     boolean deregister(Period period) {
-        return inTurn(() -> {
+        return afterPreviousChange(() -> {
             if (!change(period, this::markAndDeregister)) {
                 return false;
             }
@@ -225,7 +225,7 @@ final class Target {
 
     /** Does nothing after the end of the period, because a new departure may have begun. */
     void forgetDeparture(Period period) {
-        inTurn(() -> {
+        afterPreviousChange(() -> {
             if (!period.isOver()) {
                 departure.clear();
             }
@@ -234,7 +234,7 @@ final class Target {
     }
 
     /** Runs a change after the previous one has ended. */
-    private boolean inTurn(BooleanSupplier change) {
+    private boolean afterPreviousChange(BooleanSupplier change) {
         CompletableFuture<Boolean> mine = new CompletableFuture<>();
         try {
             timeline.await(Timeline.FOREVER, Objects.requireNonNull(lastChange.getAndSet(mine)));

@@ -68,17 +68,17 @@ public final class ServiceSequence {
             Period.until(shutdown, timeline).sleep(Timeline.FOREVER);
             new Threads(shutdown::fail).watched(() -> {
                 monitoring.awaitStop(shutdown, log);
-                TriggerTracker.Turn turn = triggers.turn();
-                tool.awaitTurn(turn.period().orUntil(turn::isDeparture));
+                TriggerTracker.Phase phase = triggers.phase();
+                tool.awaitTurn(phase.period().orUntil(phase::isDeparture));
             });
             triggers.stop();
         });
         LeaveLimits limits =
                 new LeaveLimits(policy, LeavePolicy.Mode.DAEMON, triggers, tool::isServing, tool::hasCrashed);
         while (true) {
-            TriggerTracker.Turn turn = triggers.turn();
-            Period period = turn.period();
-            if (!turn.isDeparture()) {
+            TriggerTracker.Phase phase = triggers.phase();
+            Period period = phase.period();
+            if (!phase.isDeparture()) {
                 rejoin(tool, period.orUntil(shutdown::isRequested));
                 period.sleep(Timeline.FOREVER);
                 continue;
@@ -113,7 +113,7 @@ public final class ServiceSequence {
         }
         triggers.stop();
         LeaveLimits limits = new LeaveLimits(policy, LeavePolicy.Mode.COMMAND, triggers, () -> true, () -> false);
-        LeaveSteps steps = new LeaveSteps(limits, triggers.turn().period(), log);
+        LeaveSteps steps = new LeaveSteps(limits, triggers.phase().period(), log);
         steps.run(routes);
         if (!lifecycle.hasTerminationHook()) {
             return steps.exitCode();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TriggerTracker implements Route.Trigger {
     /** The work that is due, which is a departure or a presence, and its period. */
-    record Turn(boolean isDeparture, Period period) {}
+    record Phase(boolean isDeparture, Period period) {}
 
     private final Lifecycle lifecycle;
     private final Wakeup wakeup;
@@ -66,12 +66,12 @@ final class TriggerTracker implements Route.Trigger {
     }
 
     /** Returns the work that is due. A stop ends a presence, and continues a departure. */
-    synchronized Turn turn() {
+    synchronized Phase phase() {
         int start = changes;
         Period period = new Period(wakeup, () -> changes != start);
         return isUnderNotice || isStopping()
-                ? new Turn(true, period)
-                : new Turn(false, period.orUntil(this::isStopping));
+                ? new Phase(true, period)
+                : new Phase(false, period.orUntil(this::isStopping));
     }
 
     /** Reports progress unless the period is over. */

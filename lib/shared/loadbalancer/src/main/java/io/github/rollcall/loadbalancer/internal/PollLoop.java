@@ -38,7 +38,7 @@ public record PollLoop(LongSupplier nanoTime, DoubleSupplier random, Predicate<D
         }
     }
 
-    private record Turn(Subject subject, Polling polling, Duration due) {}
+    private record NextPoll(Subject subject, Polling polling, Duration due) {}
 
     /** Creates a loop with random jitter. */
     public PollLoop(LongSupplier nanoTime, Predicate<Duration> pause) {
@@ -68,22 +68,22 @@ public record PollLoop(LongSupplier nanoTime, DoubleSupplier random, Predicate<D
      */
     public boolean run(List<Subject> subjects, Duration timeout) {
         long start = nanoTime.getAsLong();
-        List<Turn> turns = new ArrayList<>();
+        List<NextPoll> pending = new ArrayList<>();
         for (Subject subject : subjects) {
             Polling polling = Polling.ofReads(random);
-            turns.add(new Turn(subject, polling, subject.firstPause(polling)));
+            pending.add(new NextPoll(subject, polling, subject.firstPause(polling)));
         }
-        for (boolean isFirst = true; !turns.isEmpty(); isFirst = false) {
-            Turn turn = Collections.min(turns, Comparator.comparing(Turn::due));
-            turns.remove(turn);
-            Duration delay = Collections.min(List.of(turn.due, timeout)).minus(since(start));
+        for (boolean isFirst = true; !pending.isEmpty(); isFirst = false) {
+            NextPoll next = Collections.min(pending, Comparator.comparing(NextPoll::due));
+            pending.remove(next);
+            Duration delay = Collections.min(List.of(next.due, timeout)).minus(since(start));
             boolean isDue = delay.isNegative() || delay.isZero();
             if (!(isFirst && isDue) && !pause.test(isDue ? Duration.ZERO : delay)) {
                 return false;
             }
-            if (!turn.subject.poll(turn.polling) && since(start).compareTo(timeout) < 0) {
-                turns.add(
-                        new Turn(turn.subject, turn.polling, since(start).plus(turn.subject.nextPause(turn.polling))));
+            if (!next.subject.poll(next.polling) && since(start).compareTo(timeout) < 0) {
+                pending.add(new NextPoll(
+                        next.subject, next.polling, since(start).plus(next.subject.nextPause(next.polling))));
             }
         }
         return true;
