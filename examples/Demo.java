@@ -94,9 +94,6 @@ class Demo extends Tool {
     private void serveFleet(Lab lab) {
         Fleet fleet = lab.startFleet(List.of("elb-presence", "clustercron"));
         commands.exported.put("CLUSTERCRON_STORE", "s3://" + fleet.addBucket("jobs") + "/cron");
-        // Nothing listens at these endpoints. They keep the reader's commands away from an etcd that is not part of the
-        // demo.
-        commands.exported.put("ETCDCTL_ENDPOINTS", new ClusterParts(page, commands, fleet, lab.jbang()).endpoints());
         page.heading("Next steps");
         prepareTutorial(fleet);
         pause("Press Ctrl-C or Enter to end the demo and remove everything.");
@@ -198,6 +195,7 @@ class Demo extends Tool {
         page.print("");
         Stream.of(commands.exported, fleet.nodes().get(0).environment())
                 .flatMap(variables -> variables.entrySet().stream())
+                .filter(variable -> !fleetOnly || !variable.getKey().startsWith("ETCD"))
                 .forEach(variable -> page.print("  export " + variable));
     }
 

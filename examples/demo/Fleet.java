@@ -61,7 +61,7 @@ final class Fleet {
     private Node addNode(String id) {
         String name = String.valueOf(nextName++);
         String address = moto.privateIp(id);
-        MetadataServer metadata = MetadataServer.of(id, address);
+        MetadataServer metadata = MetadataServer.of(id, address).targetState("InService");
         Map<String, String> environment = new LinkedHashMap<>();
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.url().toString());
         environment.put("ETCD_DATA_DIR", lab.resolve(name).toString());

@@ -164,6 +164,8 @@ class DemoTest {
                 .isNotEmpty()
                 .noneMatch(process -> process.info().command().orElse("").matches(".*/(etcd|dockerd)"));
 
+        assertThat(shown("Next steps")).doesNotContain("export ETCD");
+
         followTutorial(shown("Next steps"), bin, Moto.at(URI.create(exported("AWS_ENDPOINT_URL"))));
 
         demo.type("\n");
@@ -223,7 +225,7 @@ class DemoTest {
                         "report sent",
                         "exit code 0",
                         "exit code 1");
-        assertThat(shell.out()).contains("failed: 0");
+        assertThat(shell.out()).contains("warning: 0, failed: 0, not checked: 3");
         assertThat(aws.members("tutorial")).isEmpty();
     }
 
