@@ -57,7 +57,7 @@ class SearchAndPortsTest {
 
         assertThat(run.exit()).isZero();
         assertThat(run.err())
-                .contains("warning: the instance is still registered on port 9000", "api:9000")
+                .contains("tg/api: warning: the instance is still registered on port 9000")
                 .doesNotContain("drained");
     }
 

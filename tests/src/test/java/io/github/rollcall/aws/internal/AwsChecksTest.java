@@ -124,7 +124,7 @@ class AwsChecksTest {
                 "kms:GenerateDataKey on resource: arn:aws:kms:us-east-1:1:key/k because no identity-based policy allows it | allow kms:GenerateDataKey on arn:aws:kms:us-east-1:1:key/k in the IAM policy",
                 "kms:Decrypt on resource: arn:aws:kms:us-east-1:1:key/k because no resource-based policy allows it | allow kms:Decrypt on arn:aws:kms:us-east-1:1:key/k in the key policy",
                 "s3:PutObject on resource: \"arn:aws:s3:::b/k\" with an explicit deny in a resource-based policy | Deny statement for s3:PutObject on arn:aws:s3:::b/k in the bucket policy",
-                "x with an explicit deny in a service control policy | in the service control policy. If that statement should not",
+                "x with an explicit deny in a service control policy | in the service control policy",
                 "x because no VPC endpoint policy allows it | in the VPC endpoint policy",
                 "x because no permissions boundary allows it | in the permissions boundary"
             })

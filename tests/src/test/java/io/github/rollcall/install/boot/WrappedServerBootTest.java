@@ -46,7 +46,8 @@ class WrappedServerBootTest extends BootScene {
                         Environment=PORT=8080 PATH=/opt/node/bin:/usr/bin:/bin PYTHONPATH=/opt/gunicorn:/opt/packaging
                         # The default of this Node.js is a file in the folder into which it was fetched.
                         Environment=OPENSSL_CONF=/dev/null
-                        WorkingDirectory=%s
+                        Environment=HOME=%1$s
+                        WorkingDirectory=%1$s
                         ExecStartPre=/bin/sh -c 'rm -f cleaned requested; cp -r /srv/app/. .'
                         """
                                 .formatted(FOLDER))
