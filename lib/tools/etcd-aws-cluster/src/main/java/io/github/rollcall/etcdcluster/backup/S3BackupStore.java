@@ -55,11 +55,6 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     /** The number of other objects that a listing reports. */
     private static final int OTHERS = 3;
 
-    /** etcd appends a SHA-256 digest to a database whose size is a multiple of one sector. */
-    private static final int DIGEST_BYTES = 32;
-
-    private static final int SECTOR_BYTES = 512;
-
     private record Uploaded(Backup backup, long millis) {}
 
     private final S3Bucket bucket;
@@ -163,11 +158,11 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
     }
 
     private Optional<String> digest(String key, long size) {
-        if (size < SECTOR_BYTES || size % SECTOR_BYTES != DIGEST_BYTES) {
+        if (!SnapshotDigest.isPossibleSize(size)) {
             throw new RollcallException(
                     ExitCode.DATA, "it is not a complete, uncompressed file from etcdctl snapshot save");
         }
-        return bucket.read(key, size - DIGEST_BYTES, DIGEST_BYTES)
+        return bucket.read(key, size - SnapshotDigest.DIGEST_BYTES, SnapshotDigest.DIGEST_BYTES)
                 .map(bytes -> HexFormat.of().formatHex(bytes).substring(0, Backup.DIGEST_DIGITS));
     }
 

@@ -13,7 +13,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SnapshotDigest extends OutputStream {
-    private static final int DIGEST_BYTES = 32;
+    /** The length of the digest at the end of a snapshot. */
+    public static final int DIGEST_BYTES = 32;
+
     private static final int SECTOR_BYTES = 512;
 
     /** The JVM uses the processor's SHA instructions only after a number of calls, which small slices reach sooner. */
@@ -38,6 +40,11 @@ public final class SnapshotDigest extends OutputStream {
         }
     }
 
+    /** Returns true if a complete snapshot can have this size. etcd applies the same test before a restore. */
+    public static boolean isPossibleSize(long bytes) {
+        return bytes > SECTOR_BYTES && bytes % SECTOR_BYTES == DIGEST_BYTES;
+    }
+
     @Override
     public void write(int value) {
         write(new byte[] {(byte) value}, 0, 1);
@@ -60,8 +67,7 @@ public final class SnapshotDigest extends OutputStream {
 
     /** Returns the digest in hexadecimal, or empty if the snapshot is truncated or damaged. Call this once, at the end. */
     public Optional<String> verified() {
-        boolean isComplete = size > DIGEST_BYTES && size % SECTOR_BYTES == DIGEST_BYTES;
-        return isComplete && MessageDigest.isEqual(sha256.digest(), tail)
+        return isPossibleSize(size) && MessageDigest.isEqual(sha256.digest(), tail)
                 ? Optional.of(HexFormat.of().formatHex(tail))
                 : Optional.empty();
     }

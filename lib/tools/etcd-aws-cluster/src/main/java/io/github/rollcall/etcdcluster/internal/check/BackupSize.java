@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.internal.check;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.etcdcluster.backup.Backup;
+import io.github.rollcall.etcdcluster.backup.internal.SnapshotDigest;
 import io.github.rollcall.tool.ExitCode;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -9,16 +10,12 @@ import org.jspecify.annotations.NullMarked;
 /** Recognizes an empty or truncated backup by its size, without downloading it. Pure. */
 @NullMarked
 public final class BackupSize {
-    /** A snapshot consists of whole pages and a digest. etcd applies the same test before a restore. */
-    private static final int SECTOR_BYTES = 512;
-
-    private static final int DIGEST_BYTES = 32;
 
     private BackupSize() {}
 
     /** Returns a failure if no snapshot can have the size of this backup. */
     public static Optional<Finding> problem(Backup backup) {
-        if (backup.size() > SECTOR_BYTES && backup.size() % SECTOR_BYTES == DIGEST_BYTES) {
+        if (SnapshotDigest.isPossibleSize(backup.size())) {
             return Optional.empty();
         }
         return Optional.of(Finding.failed(
