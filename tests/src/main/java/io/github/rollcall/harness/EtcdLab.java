@@ -27,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -338,6 +339,16 @@ public final class EtcdLab implements AutoCloseable {
     public static String pathWithEtcd() {
         return Servers.unpacked("etcd-server").resolve("usr/bin") + ":"
                 + Servers.unpacked("etcd-client").resolve("usr/bin") + ":" + System.getenv("PATH");
+    }
+
+    /** Returns the program that has {@code snapshot restore} and {@code snapshot status}. etcdctl lost them in 3.6. */
+    public static String snapshotProgram() {
+        return Stream.of(pathWithEtcd().split(":"))
+                .map(folder -> Path.of(folder, "etcdutl"))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
+                .findFirst()
+                .orElseGet(() -> Servers.program("etcd-client", "etcdctl"));
     }
 
     /** The tool on a node, in this process, without any option. */

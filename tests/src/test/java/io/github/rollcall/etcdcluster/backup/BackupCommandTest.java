@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.harness.AwsProxy;
+import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.InProcess.Run;
 import io.github.rollcall.harness.Moto;
-import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ class BackupCommandTest {
         Path file = folder.resolve("snapshot.db");
         s3.getObject(request -> request.bucket(bucket).key(key), file);
         // The restore command verifies the digest itself.
-        var restore = ToolRunner.command(Servers.program("etcd-client", "etcdctl"), "snapshot", "restore")
+        var restore = ToolRunner.command(EtcdLab.snapshotProgram(), "snapshot", "restore")
                 .args(file.toString(), "--data-dir", folder.resolve("restored").toString())
                 .run();
         assertThat(restore.exit()).as("%s", restore).isZero();

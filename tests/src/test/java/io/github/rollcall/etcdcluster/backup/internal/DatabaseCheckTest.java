@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdMaintenance;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
@@ -119,9 +120,7 @@ class DatabaseCheckTest {
     }
 
     private static int statusOf(Path file) {
-        String etcdutl = Servers.program("etcd-server", "etcdutl");
-        String program = etcdutl.contains("/") ? etcdutl : Servers.program("etcd-client", "etcdctl");
-        return ToolRunner.command(program, "snapshot", "status", file.toString())
+        return ToolRunner.command(EtcdLab.snapshotProgram(), "snapshot", "status", file.toString())
                 .run()
                 .exit();
     }
