@@ -114,7 +114,12 @@ public final class EtcdProxy implements AutoCloseable {
 
     /** A proxy before this etcd, which passes everything on. */
     public static EtcdProxy before(EtcdServer etcd) {
-        return new EtcdProxy(etcd.url(), "127.0.0.1", Ports.next());
+        return before(etcd.url());
+    }
+
+    /** Returns a proxy for the member at this client URL, which must not use TLS. */
+    public static EtcdProxy before(URI member) {
+        return new EtcdProxy(member, "127.0.0.1", Ports.next());
     }
 
     /** The same on etcd's own port at another address of this machine, as where one name has both. */

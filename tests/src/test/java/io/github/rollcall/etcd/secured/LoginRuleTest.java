@@ -11,13 +11,16 @@ import io.github.rollcall.etcd.EtcdOptions;
 import io.github.rollcall.etcd.secured.SetUp.Identity;
 import io.github.rollcall.etcd.secured.SetUp.Role;
 import io.github.rollcall.etcd.secured.SetUp.Route;
+import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
+import io.github.rollcall.harness.EtcdProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.tool.ExitCode;
+import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,11 +121,33 @@ class LoginRuleTest {
         }
     }
 
-    /** The final backup starts after these two requests, each of which uses a new connection. */
+    /**
+     * The final backup starts after this request, which uses a new connection. etcd 3.5.30 refuses the status if the certificate names
+     * no user, and 3.4 and 3.5.32 do not. A proxy therefore sends that refusal.
+     */
     @Test
     void anUnknownCertificateDoesNotWaitForALeader() {
-        Assumptions.assumeTrue(Servers.areNewest(), "etcd 3.4 reports its status to any caller");
-        start(Identity.PASSWORD_AND_OTHER_CERTIFICATE, Role.ROOT);
+        startWithoutALeader(Identity.PASSWORD);
+
+        try (EtcdProxy proxy = refusingTheStatus(Status.Code.FAILED_PRECONDITION, "etcdserver: user name not found");
+                EtcdMaintenance member =
+                        new EtcdMaintenance(cluster.options("--watch"), proxy.url(), Duration.ofSeconds(30))) {
+            assertThatThrownBy(member::report).hasMessageEndingWith("etcdserver: no leader");
+        }
+    }
+
+    @Test
+    void aClientWithAnUnknownCertificateReportsAMemberWithoutALeader() {
+        startWithoutALeader(Identity.PASSWORD_AND_OTHER_CERTIFICATE);
+
+        ToolRun probe = client().run();
+
+        assertExit(probe, ExitCode.TEMPORARY, "(leaderless");
+        assertThat(probe.out()).isEmpty();
+    }
+
+    private void startWithoutALeader(Identity identity) {
+        start(identity, Role.ROOT);
         Node second = cluster.lab.scale(2).get(0);
         cluster.join(second);
         try (EtcdMaintenance loggedIn = maintenance(cluster.options("--watch"))) {
@@ -130,13 +155,13 @@ class LoginRuleTest {
             second.kill();
             await().until(() -> loggedIn.report().leaderId() == 0);
         }
+    }
 
-        try (EtcdMaintenance member = maintenance(cluster.options("--watch"))) {
-            assertThatThrownBy(member::report).hasMessageEndingWith("etcdserver: no leader");
-        }
-        ToolRun probe = client().run();
-        assertExit(probe, ExitCode.TEMPORARY, "(leaderless");
-        assertThat(probe.out()).isEmpty();
+    /** Returns a proxy that refuses the next two requests for the status. */
+    private EtcdProxy refusingTheStatus(Status.Code code, String words) {
+        return EtcdProxy.before(cluster.endpoint())
+                .refuse("maintenance/status", code, words)
+                .refuse("maintenance/status", code, words);
     }
 
     @Test
@@ -163,23 +188,45 @@ class LoginRuleTest {
         assertExit(
                 backup("--backup").env("ETCDCTL_PASSWORD", "wrong").run(), ExitCode.REFUSED, "authentication failed");
         assertExit(backup("clustercron").run(), ExitCode.REFUSED, "permission denied");
-        if (Servers.areNewest()) {
-            // etcd 3.4 reports its status and its members to any caller.
-            assertExit(client().env("ETCDCTL_PASSWORD", "wrong").run(), ExitCode.REFUSED, "authentication failed");
-            assertExit(client().env("ETCDCTL_USER", null).run(), ExitCode.REFUSED, "user name not found");
+    }
+
+    /** etcd 3.4 reports its status to any caller, and 3.5.32 to any certificate. A proxy therefore sends the refusal. */
+    @Test
+    void aClientThatEtcdDoesNotAcceptExitsWith77() {
+        start(Identity.PASSWORD, Role.ROOT);
+        String refusal = "etcdserver: user name not found";
+
+        try (EtcdLab otherGroup = EtcdLab.of(1);
+                EtcdProxy proxy = refusingTheStatus(Status.Code.FAILED_PRECONDITION, refusal)) {
+            InProcess client = through(proxy, otherGroup).args("--client", "--asg", otherGroup.group, "--wait", "0s");
+
+            assertExit(client.run(), ExitCode.REFUSED, refusal);
+            assertExit(
+                    client.env("ETCDCTL_USER", "root")
+                            .env("ETCDCTL_PASSWORD", "wrong")
+                            .run(),
+                    ExitCode.REFUSED,
+                    "authentication failed");
         }
     }
 
+    /** etcd 3.5.30 reports its status only to the root role, unlike 3.4 and 3.5.32. A proxy therefore sends the refusal. */
     @Test
     void aStartDoesNotDoWithoutTheStatusOfTheMembers() {
-        Assumptions.assumeTrue(Servers.areNewest(), "etcd 3.4 reports its status to any caller");
-        start(Identity.PASSWORD, Role.LIMITED);
-        Node second = cluster.lab.scale(2).get(0);
+        start(Identity.PASSWORD, Role.ROOT);
 
-        ToolRun start = cluster.onNode(second, "clustercron").args("--dry-run").run();
+        try (EtcdLab otherGroup = EtcdLab.of(1);
+                EtcdProxy proxy = refusingTheStatus(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied")) {
+            ToolRun start = through(proxy, otherGroup).args("--dry-run").run();
 
-        assertExit(start, ExitCode.REFUSED, "permission denied");
-        assertThat(start.out()).isEmpty();
+            assertExit(start, ExitCode.REFUSED, "permission denied");
+            assertThat(start.out()).isEmpty();
+        }
+    }
+
+    /** Returns the tool on a node that knows the member only by the proxy's URL. */
+    private static InProcess through(EtcdProxy proxy, EtcdLab otherGroup) {
+        return otherGroup.nodes().get(0).tool("--endpoints", proxy.url().toString());
     }
 
     /** A certificate needs no login, so only the read can show that the quorum is lost. */
