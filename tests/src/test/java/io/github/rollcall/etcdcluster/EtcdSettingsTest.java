@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** How the tool follows etcd's own variables and leadership, on real members. */
 @Order(3)
@@ -94,6 +97,53 @@ class EtcdSettingsTest {
             joiner.startEtcd(Way.ENVIRONMENT_FILE, Map.of("ETCD_LOGGER", "zap", "ETCD_LOG_OUTPUTS", file.toString()));
             lab.awaitMembers(lab.nodes());
             assertThat(file).isNotEmptyFile();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ENVIRONMENT_FILE", "EVAL"})
+    @Tag("servers")
+    void aNodeWithALeftoverDiscoveryVariableJoins(Way way) throws IOException {
+        try (EtcdLab lab = EtcdLab.cluster(1)) {
+            await().until(() -> lab.nodes().get(0).etcdLog().contains("initial cluster version"));
+            Node joiner = lab.scale(2).get(0);
+
+            Run run = joiner.tool("--output", joiner.parameters.toString())
+                    .env("ETCD_DISCOVERY_SRV", "etcd.invalid")
+                    .run();
+
+            assertThat(run.exit()).as("%s", run).isZero();
+            assertThat(run.err()).contains("ETCD_DISCOVERY_SRV has no effect");
+            // As in the unit, the output is read after the user's variables.
+            Files.writeString(
+                    joiner.parameters, "ETCD_DISCOVERY_SRV=etcd.invalid\n" + Files.readString(joiner.parameters));
+            joiner.startEtcd(way);
+            lab.awaitMembers(lab.nodes());
+        }
+    }
+
+    @Test
+    @Tag("servers")
+    void aJoinNamesTheLearnerThatBlocksIt() {
+        try (EtcdLab lab = EtcdLab.cluster(1)) {
+            await().until(() -> lab.nodes().get(0).etcdLog().contains("initial cluster version"));
+            Node learner = lab.scale(2).get(0);
+            Run added = learner.tool("--learner", "--output", learner.parameters.toString())
+                    .run();
+            assertThat(added.exit()).as("%s", added).isZero();
+            learner.startEtcd(Way.ENVIRONMENT_FILE);
+            await().until(() -> lab.members().stream().allMatch(EtcdMember::hasStarted));
+            Node next = lab.scale(3).get(0);
+
+            Run blocked = next.tool("--learner", "--wait", "0s").run();
+
+            assertThat(blocked.exit()).as("%s", blocked).isEqualTo(75);
+            assertThat(blocked.err()).contains("not promoted yet: " + learner.id, "#joining-as-a-learner");
+
+            Run promoted = learner.tool("--promote").run();
+            assertThat(promoted.exit()).as("%s", promoted).isZero();
+            Run joined = next.tool("--learner").run();
+            assertThat(joined.exit()).as("%s", joined).isZero();
         }
     }
 

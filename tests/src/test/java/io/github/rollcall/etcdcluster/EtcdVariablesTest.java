@@ -1,6 +1,7 @@
 package io.github.rollcall.etcdcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.harness.ToolRunner;
@@ -45,7 +46,7 @@ class EtcdVariablesTest extends ClusterScene {
         "ETCD_LISTEN_PEER_URLS=http://0.0.0.0:7001,       ETCD_LISTEN_PEER_URLS has no effect",
         "ETCD_ADVERTISE_CLIENT_URLS=http://etcd:2379,     ETCD_ADVERTISE_CLIENT_URLS has no effect",
         "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://a:2380,  ETCD_INITIAL_ADVERTISE_PEER_URLS has no effect",
-        "ETCD_DISCOVERY_SRV=example.com,                  etcd does not start",
+        "ETCD_DISCOVERY_SRV=example.com,                  ETCD_DISCOVERY_SRV has no effect",
         "ETCD_CONFIG_FILE=etcd.yml ETCD_NAME=mine,        etcd will ignore this tool's output"
     })
     void everyOtherConflictHasOneWarning(String lines, String detail) {
@@ -70,6 +71,33 @@ class EtcdVariablesTest extends ClusterScene {
             })
     void harmlessVariablesAreNotReported(String line) {
         assertThat(conflicts(line)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS", "ETCD_DISCOVERY_TOKEN"})
+    void aDiscoveryVariableIsEmptiedOnlyIfItHasAValue(String name) {
+        assertThat(conflicts(name + "=")).isEmpty();
+        assertThat(EtcdEnvironment.ofFounder(view(A), list(A)).lines()).noneMatch(line -> line.contains("DISCOVERY"));
+
+        assertThat(conflicts(name + "=secret"))
+                .singleElement()
+                .asString()
+                .contains(name)
+                .doesNotContain("secret");
+        for (EtcdEnvironment output : List.of(
+                EtcdEnvironment.ofFounder(view(A), list(A)),
+                EtcdEnvironment.ofExistingMember(view(A), list(A)),
+                EtcdEnvironment.ofRestart(view(A), list(A)))) {
+            assertThat(output.lines())
+                    .filteredOn(line -> line.contains("DISCOVERY"))
+                    .containsExactly(name + "=");
+        }
+    }
+
+    @Test
+    void noOtherLineMayBeEmpty() {
+        assertThatThrownBy(() -> new EtcdEnvironment(List.of("ETCD_INITIAL_CLUSTER=")))
+                .hasMessageContaining("cannot be written");
     }
 
     @Test

@@ -19,6 +19,10 @@ public record EtcdEnvironment(List<String> lines) {
 
     private static final String PRINTABLE = "[A-Za-z0-9_.:/,=@%+\\[\\]-]+";
 
+    /** etcd does not start if one of these variables has a value beside an initial cluster. It ignores an empty variable. */
+    private static final List<String> DISCOVERY =
+            List.of("ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS", "ETCD_DISCOVERY_TOKEN");
+
     /** @throws RollcallException configuration when a value would need quotes */
     public EtcdEnvironment {
         lines.forEach(EtcdEnvironment::checkPrintable);
@@ -48,18 +52,22 @@ public record EtcdEnvironment(List<String> lines) {
                 "ETCD_INITIAL_CLUSTER_STATE=" + state,
                 "ETCD_INITIAL_CLUSTER=" + initialCluster,
                 "ETCD_INITIAL_CLUSTER_TOKEN=" + token);
-        return new EtcdEnvironment(
-                Stream.concat(identityLines(view).stream(), cluster).toList());
+        return new EtcdEnvironment(Stream.concat(commonLines(view), cluster).toList());
     }
 
-    /** Returns the lines with this member's name and URLs, which are the same for every kind of start. */
-    static List<String> identityLines(ClusterView view) {
-        return List.of(
+    /** Returns the lines that are the same for every kind of start. They set the name and the URLs, and turn discovery off. */
+    static Stream<String> commonLines(ClusterView view) {
+        Stream<String> identity = Stream.of(
                 "ETCD_NAME=" + view.id(),
                 "ETCD_LISTEN_CLIENT_URLS=" + view.urls().client(view.listenAddress()),
                 "ETCD_LISTEN_PEER_URLS=" + view.urls().peer(view.listenAddress()),
                 "ETCD_ADVERTISE_CLIENT_URLS=" + view.urls().client(view.address()),
                 "ETCD_INITIAL_ADVERTISE_PEER_URLS=" + view.peerUrl());
+        Stream<String> noDiscovery = DISCOVERY.stream()
+                .filter(name ->
+                        !view.options().variables().getOrDefault(name, "").isEmpty())
+                .map(name -> name + "=");
+        return Stream.concat(identity, noDiscovery);
     }
 
     /** The client URLs of the group's cluster, without its learners, which answer no clients, and without the dead. */
@@ -72,7 +80,7 @@ public record EtcdEnvironment(List<String> lines) {
     }
 
     static void checkPrintable(String line) {
-        if (!line.matches("[A-Z_]+=" + PRINTABLE)) {
+        if (!line.matches("[A-Z_]+=" + PRINTABLE) && DISCOVERY.stream().noneMatch(name -> line.equals(name + "="))) {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
                     line + " cannot be written without quotes",

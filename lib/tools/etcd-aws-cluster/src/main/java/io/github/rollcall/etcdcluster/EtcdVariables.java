@@ -59,9 +59,6 @@ final class EtcdVariables {
                     "ETCD_PEER_CERT_ALLOWED_CN",
                     "ETCD_PEER_CERT_ALLOWED_HOSTNAME"));
 
-    private static final List<String> DISCOVERY =
-            List.of("ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS");
-
     private final Map<String, String> variables;
     private final List<Finding> warnings = new ArrayList<>();
 
@@ -90,8 +87,7 @@ final class EtcdVariables {
         }
         given.checkTls(CLIENT, view.urls().clientScheme());
         given.checkTls(PEER, view.urls().peerScheme());
-        EtcdEnvironment.identityLines(view).forEach(given::checkReplaced);
-        DISCOVERY.forEach(given::checkDiscovery);
+        EtcdEnvironment.commonLines(view).forEach(given::checkReplaced);
         ForcedStartRules.warning(view).ifPresent(given.warnings::add);
         return given.warnings;
     }
@@ -116,14 +112,6 @@ final class EtcdVariables {
             warnings.add(Finding.warning(
                     name + " has no effect, because this tool's output replaces it with " + line,
                     "see " + Runbooks.VARIABLES));
-        }
-    }
-
-    private void checkDiscovery(String name) {
-        if (!value(name).isEmpty()) {
-            warnings.add(Finding.warning(
-                    name + " is set, but etcd does not start with both discovery and this tool's output",
-                    "remove " + name));
         }
     }
 

@@ -5,6 +5,7 @@ import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
 import io.github.rollcall.etcd.EtcdOptions;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import io.github.rollcall.tool.ExitCode;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,10 +44,30 @@ final class MemberChanges {
     EtcdMembership add(ClusterView view) {
         EtcdMembership after = send(serving(view, probe -> true), connection -> {
             EtcdCluster cluster = connection.cluster();
-            return withSimultaneousAdds(cluster.add(view.peerUrl(), view.options().learner), cluster);
+            try {
+                return withSimultaneousAdds(cluster.add(view.peerUrl(), view.options().learner), cluster);
+            } catch (RollcallException failure) {
+                throw failure.problem().contains("too many learner")
+                        ? namingLearners(failure, cluster.members())
+                        : failure;
+            }
         });
         Log.of(view.id()).info("join done", "members", after.members().size());
         return after;
+    }
+
+    private static RollcallException namingLearners(RollcallException refusal, EtcdMembership cluster) {
+        String learners = cluster.members().stream()
+                .filter(EtcdMember::learner)
+                .map(EtcdMember::label)
+                .collect(Collectors.joining(", "));
+        return learners.isEmpty()
+                ? refusal
+                : RollcallException.withRemedy(
+                        refusal.exit(),
+                        refusal.problem() + "; not promoted yet: " + learners,
+                        "see " + Runbooks.LEARNER,
+                        refusal);
     }
 
     /** Reads the list again shortly after an addition, because etcd compares the whole list when the new member starts. */

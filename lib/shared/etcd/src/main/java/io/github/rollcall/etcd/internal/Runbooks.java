@@ -14,6 +14,7 @@ public final class Runbooks {
     public static final String VARIABLES = "docs/etcd-aws-cluster-reference.md#etcds-own-variables";
     public static final String TLS = "docs/etcd-aws-cluster-runbook.md#turning-on-tls-in-a-running-cluster";
     public static final String EXISTING_DATA = "docs/etcd-aws-cluster-reference.md#existing-data";
+    public static final String LEARNER = "docs/etcd-aws-cluster-reference.md#joining-as-a-learner";
     public static final String TROUBLESHOOTING = "docs/etcd-aws-cluster-runbook.md#troubleshooting";
     public static final String DEFRAGMENTATION = "docs/etcd-backups.md#defragmentation";
     public static final String RECOVERY = "docs/etcd-recovery.md#etcd-recovery";
