@@ -104,7 +104,7 @@ tests:
           - exp_labels: {severity: warning, job: rollcall}
             exp_annotations:
               summary: "An outage of one Availability Zone would lose etcd's quorum"
-              runbook: "The status page of etcd-watch names the zone. If every member is serving, give the Auto Scaling group subnets in three zones. The group then replaces instances to balance the zones."
+              runbook: "The status page of etcd-watch names the zone. To add zones, follow docs/etcd-aws-cluster-runbook.md#a-new-image-or-size"
       - eval_time: 40m
         alertname: RollcallEtcdCertificateExpiresSoon
         exp_alerts:

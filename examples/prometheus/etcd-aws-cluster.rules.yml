@@ -65,7 +65,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "An outage of one Availability Zone would lose etcd's quorum"
-          runbook: "The status page of etcd-watch names the zone. If every member is serving, give the Auto Scaling group subnets in three zones. The group then replaces instances to balance the zones."
+          runbook: "The status page of etcd-watch names the zone. To add zones, follow docs/etcd-aws-cluster-runbook.md#a-new-image-or-size"
       - alert: RollcallEtcdCertificateExpiresSoon
         # Shorten the 30 days if your certificates are renewed automatically and are valid for less.
         expr: rollcall_etcd_certificate_expiry_timestamp_seconds - time() < 30 * 86400

@@ -45,7 +45,7 @@ tests:
           - exp_labels: {severity: page, instance: b, target: elb/web}
             exp_annotations:
               summary: "b is not registered with elb/web although its service runs"
-              runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. If nobody took the instance out on purpose, --reassert registers it again. To add that option, follow docs/install.md#changing-a-setting"
+              runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. See docs/elb-presence-runbook.md#troubleshooting"
       - {eval_time: 20m, alertname: RollcallNoLeader, exp_alerts: []}
       - eval_time: 22m
         alertname: RollcallNoLeader

@@ -21,7 +21,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is not registered with {{ $labels.target }} although its service runs"
-          runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. If nobody took the instance out on purpose, --reassert registers it again. To add that option, follow docs/install.md#changing-a-setting"
+          runbook: "Read elb-presence's log. Either AWS refuses the registration, or another client deregistered the instance. See docs/elb-presence-runbook.md#troubleshooting"
       - alert: RollcallAwsSilent
         # elb-presence reads the health every 5 minutes. Its other gauges keep their last values during an outage.
         expr: time() - rollcall_target_last_seen_timestamp_seconds > 900 and rollcall_target_registered == 1

@@ -131,7 +131,8 @@ class EtcdChecksTest extends EtcdScene {
                 check(server.url()).env("ETCDCTL_USER", "tool:secret").run());
         assertThat(limited.exit()).isEqualTo(77);
         assertThat(limited.with("failed")).singleElement().satisfies(row -> assertThat(row.remedy())
-                .endsWith("readwrite /b/"));
+                .endsWith("docs/security.md#rights-in-etcd"));
+        assertThat(limited.with("failed").get(0).check()).isEqualTo("etcd write /b/");
 
         CheckReport wrong = CheckReport.of(
                 check(server.url()).env("ETCDCTL_USER", "tool:wrong").run());

@@ -87,7 +87,7 @@ class BootstrapRulesTest extends ClusterScene {
         // Clients have to reach it, too.
         BootstrapOffer offer = new BootstrapOffer(list(A, B, C), TOKEN, false);
         probes.set(2, probe(C, PortState.SILENT, PortState.OPEN, null, null, offer, null));
-        waits("check that the security group allows ports 2379 and 2380");
+        waits("that the security group allows ports 2379 and 2380");
     }
 
     @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.check.internal.Finding;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.boot.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -26,12 +28,13 @@ class EtcdVariablesTest extends ClusterScene {
         "ETCD_PEER_AUTO_TLS=1,                             peer,   ETCD_PEER_SCHEME=https",
         "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://a:2380,  peer,   ETCD_PEER_SCHEME=https"
     })
-    void tlsSettingsWithoutTheSchemeLeaveThePortOpen(String line, String port, String setting) {
+    void tlsSettingsWithoutTheSchemeLeaveThePortOpen(String line, String port, String setting) throws IOException {
         Finding open = conflicts(line).get(0);
 
         assertThat(open.result()).isEqualTo(Finding.Result.WARNING);
         assertThat(open.detail()).contains(port + " port is open and unencrypted", line.split("=", 2)[0]);
-        assertThat(open.remedy()).contains(setting);
+        assertThat(open.remedy()).endsWith(Runbooks.VARIABLES);
+        new Runbook("etcd-aws-cluster-reference.md", "etcd's own variables").says(setting);
 
         options("--" + port + "-scheme", "https");
         assertThat(conflicts(line)).noneMatch(finding -> finding.detail().contains("unencrypted"));

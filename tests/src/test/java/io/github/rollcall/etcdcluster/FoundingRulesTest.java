@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.internal.history.GroupId;
@@ -256,18 +257,18 @@ class FoundingRulesTest extends ClusterScene {
         assertThat(log.contains(merged.key())).as(log).isEqualTo(warns);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({"production, true", "etcd, false"})
-    void onlyAnotherGroupIsToldHowToStartACopy(String group, boolean isTold) {
+    @ParameterizedTest
+    @ValueSource(strings = {"production", "etcd"})
+    void aSurvivingMemberLeadsToTheRunbookAndNotAroundTheRefusal(String group) {
         node(D, null, "running");
         Backup copy = backupOf(group, 7, started(4, D));
         restore(copy.key());
         ClusterView view = view(A);
         leaderlessAt(D, 4);
         String refusal = chooser.fresh(view).toString();
-        assertThat(refusal).contains("a second cluster");
-        assertThat(refusal.contains("--restore s3://backups/OTHER_PREFIX/" + copy.name()))
-                .isEqualTo(isTold);
+        assertThat(refusal)
+                .contains("a second cluster", Runbooks.FAILED_RESTORE)
+                .doesNotContain("--restore s3://");
     }
 
     @Test

@@ -104,7 +104,7 @@ class HistoryCampaignTest {
                 stranger.group.write("/data/stranger");
                 Run backup =
                         stranger.tool(stranger.group.nodes().get(0), "--backup").run();
-                assertThat(backup.err()).contains("stored", "use one prefix per group");
+                assertThat(backup.err()).contains("stored", "another cluster's backups");
                 restoreLatest();
             }
             case DETACH -> detach();

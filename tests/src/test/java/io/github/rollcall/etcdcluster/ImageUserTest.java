@@ -37,8 +37,7 @@ class ImageUserTest {
             assertThat(run.exit()).as("%s", run).isEqualTo(78);
             assertThat(run.err())
                     .contains("cannot read the data directory: " + node.dataDir + "/member/wal: permission denied")
-                    .containsSubsequence("UID " + user, "if etcd runs as another user", "docker run --user")
-                    .containsSubsequence("If etcd runs as this user", node.dataDir + " holds only", "chown -R");
+                    .containsSubsequence("UID " + user, "etcd's user", "owns " + node.dataDir, "docker run --user");
         }
     }
 
@@ -55,7 +54,7 @@ class ImageUserTest {
             ToolRunner tool = node.process("--output", node.parameters.toString())
                     .under("setpriv", "--bounding-set=-dac_override,-dac_read_search");
 
-            assertThat(tool.run().err()).containsSubsequence("If etcd runs as this user", directory, "chown -R");
+            assertThat(tool.run().err()).contains("this user owns " + directory);
             ToolRunner.command("chown", "-R", "0", directory).run();
 
             assertThat(tool.run().exit()).isZero();

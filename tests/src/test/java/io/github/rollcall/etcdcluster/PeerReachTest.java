@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.internal.start.Decision.Verdict;
@@ -71,7 +72,7 @@ class PeerReachTest extends ClusterScene {
         servingAt(B, 2);
 
         waits(B + " (" + DEAD + ": no member of this cluster responds)");
-        assertThat(decision().reason()).contains("Correct a wrong URL with etcdctl member update");
+        assertThat(decision().reason()).contains(Runbooks.TROUBLESHOOTING);
     }
 
     @Test

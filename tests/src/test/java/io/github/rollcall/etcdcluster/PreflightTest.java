@@ -240,7 +240,7 @@ class PreflightTest extends ClusterScene {
         install("etcd", "etcd Version: 3.4.34");
 
         check(Verdict.RESTART);
-        refused(Verdict.JOIN, "; install etcd 3.5, or 3.6 to upgrade");
+        refused(Verdict.JOIN, "; install etcd 3.5 on this node");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
@@ -111,8 +112,8 @@ class RestartRulesTest extends ClusterScene {
                 new Port(PortState.OPEN, status(4, 7, true, false), membership(), null, null),
                 new Port(PortState.OPEN, null, membership(), null, null)));
 
-        refuses("listens at " + runsAt + ", but the data directory is empty; set --data-dir");
-        assertThat(((Decision.Refuse) decision()).remedy()).startsWith("set --data-dir");
+        refuses("listens at " + runsAt + ", but the data directory is empty");
+        assertThat(((Decision.Refuse) decision()).remedy()).endsWith(Runbooks.TROUBLESHOOTING);
         probes.set(0, probe(A, PortState.OPEN, PortState.REFUSED, null, null, null, null));
         refuses("listens at " + URLS.client(address(A)) + " or " + url(A) + ", but");
 

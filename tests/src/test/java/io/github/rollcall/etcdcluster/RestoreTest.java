@@ -3,6 +3,7 @@ package io.github.rollcall.etcdcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdEntry;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.internal.start.RestoreCommand;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.CheckReport;
@@ -10,6 +11,7 @@ import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.EtcdLab.Node;
 import io.github.rollcall.harness.EtcdLab.Way;
 import io.github.rollcall.harness.InProcess.Run;
+import io.github.rollcall.install.boot.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +82,7 @@ class RestoreTest {
 
         for (Run run : lab.begin(nodes)) {
             assertThat(run.exit()).as("%s", run).isEqualTo(78);
-            assertThat(run.err()).contains(key, "--restore latest", "--restore never");
+            assertThat(run.err()).contains(key, "without --restore", Runbooks.TOTAL_LOSS);
         }
         assertThat(nodes).allSatisfy(node -> assertThat(node.parameters).doesNotExist());
 
@@ -100,15 +102,16 @@ class RestoreTest {
 
         Run refused = lab.tool(node).run();
         assertThat(refused.exit()).as("%s", refused).isEqualTo(78);
-        assertThat(refused.err())
-                .containsSubsequence(
-                        "First check", "unmounted disk", "" + node.dataDir, "If the data is lost", "latest");
+        assertThat(refused.err()).containsSubsequence("data directory is " + node.dataDir, Runbooks.TOTAL_LOSS);
+        new Runbook("etcd-recovery.md", "Restore after a total loss")
+                .says("First check every node for data on an unmounted disk");
         assertThat(lab.tool(node, "--dry-run", "--restore", "latest").run().err())
                 .containsSubsequence("verdict", "" + node.dataDir);
         assertThat(CheckReport.of(lab.tool(node, "--check", "--json").run())
                         .row("restore")
                         .remedy())
-                .containsSubsequence("if the data directory is correct", "mounted", "add --restore latest");
+                .endsWith(Runbooks.BACKUP_SET_UP);
+        new Runbook("etcd-backups.md", "Set up").says("If etcd has its own disk, first read");
 
         Files.move(unmounted, node.dataDir.resolve("member"));
         lab.start(List.of(node));
@@ -145,7 +148,7 @@ class RestoreTest {
 
         for (Run run : lab.begin(nodes, "--restore", "latest")) {
             assertThat(run.exit()).as("%s", run).isEqualTo(65);
-            assertThat(run.err()).contains(newest, "--restore KEY").doesNotContain(older);
+            assertThat(run.err()).contains(newest, Runbooks.TOTAL_LOSS).doesNotContain(older);
         }
         assertThat(nodes).allSatisfy(node -> assertThat(node.dataDir).isEmptyDirectory());
 

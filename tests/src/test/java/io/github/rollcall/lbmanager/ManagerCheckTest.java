@@ -39,8 +39,7 @@ class ManagerCheckTest {
     private static final String WEB = "elb/us-east-1/web";
     private static final String API = "alb/us-east-1/api";
     private static final String WWW = "route53/us-east-1/Z1/www.example.com";
-    private static final String ALL_MULTIPLE =
-            "every member needs a key of the class multiple; follow docs/lbmanager-runbook.md#correcting-keys";
+    private static final String KEEP_MEMBERS = "to keep such members, follow docs/lbmanager-runbook.md#correcting-keys";
     private static final String BALANCERS =
             """
             <DescribeLoadBalancersResponse><DescribeLoadBalancersResult><LoadBalancers><member><AvailabilityZones><member>
@@ -283,7 +282,7 @@ class ManagerCheckTest {
                 .row(API + " other members")
                 .remedy();
 
-        assertThat(remedy).contains(ALL_MULTIPLE).doesNotContain("--policy owned");
+        assertThat(remedy).isEqualTo(KEEP_MEMBERS);
         correctKeys(API + "/single/i-1", "i-1", ID);
     }
 
@@ -295,12 +294,10 @@ class ManagerCheckTest {
         assertThat(lbmanager("--once", "--policy", "owned").run().exit()).isZero();
         put(API + "/single/i-2");
 
-        // lbmanager has registered i-1, so --policy owned would not keep it.
         assertThat(CheckReport.of(check().run()).with("warning"))
                 .filteredOn(row -> row.detail().contains("would deregister i-1"))
                 .singleElement()
-                .satisfies(
-                        row -> assertThat(row.remedy()).contains(ALL_MULTIPLE).doesNotContain("--policy owned"));
+                .satisfies(row -> assertThat(row.remedy()).isEqualTo(KEEP_MEMBERS));
 
         put(API + "/multiple/i-1", API + "/multiple/i-2");
         assertThat(lbmanager("--once").run().exit()).isZero();
@@ -313,7 +310,7 @@ class ManagerCheckTest {
                 .row(API + " other members")
                 .remedy();
 
-        assertThat(remedy).containsSubsequence(ALL_MULTIPLE, "If they never had a key", "--policy owned");
+        assertThat(remedy).isEqualTo(KEEP_MEMBERS);
         correctKeys(API + "/multiple/none", "i-1", "i-2", ID);
     }
 

@@ -266,7 +266,7 @@ class V2ImportTest {
             Run noApi =
                     importV2("--follow", "--endpoints", onlyV3.url().toString()).run();
             assertThat(noApi.exit()).isEqualTo(78);
-            assertThat(noApi.err()).contains("--enable-v2");
+            assertThat(noApi.err()).contains("is not enabled; see docs/import-v2.md");
         }
 
         Run password = importV2("--from", "http://root:hunter2@127.0.0.1:1").run();

@@ -331,7 +331,7 @@ class EtcdAwsClusterFaultsTest {
                 .run();
 
         assertThat(run.exit()).isEqualTo(78);
-        assertThat(run.err()).contains("the data directory is empty; set --data-dir");
+        assertThat(run.err()).contains("the data directory is empty; compare --data-dir");
     }
 
     @Test

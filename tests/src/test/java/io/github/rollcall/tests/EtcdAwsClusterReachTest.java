@@ -134,7 +134,7 @@ class EtcdAwsClusterReachTest {
         Node joiner = lab.scale(2).get(0);
         Run run = joiner.start("--wait", "1s");
         assertThat(run.exit()).as("%s", run).isEqualTo(69);
-        assertThat(run.err()).contains(old.peerUrl(), "etcdctl member update");
+        assertThat(run.err()).contains(old.peerUrl(), "runbook.md#troubleshooting");
         stillWritesAlone();
 
         Run corrected = moved.tool("--output", moved.parameters.toString()).run();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.rollcall.harness.Alerts;
+import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.PrometheusServer;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.elasticloadbalancing.model.Instance;
 
 /**
  * Follows an alert's text into the manual, and runs the manual's commands. The unit is simulated: {@code StopLbManagerRunbookTest}
@@ -89,6 +91,72 @@ class LbManagerRemediesTest extends LbManagerScene {
         stop.assertFollowed();
         resume.assertFollowed("lbmanager --check-unit");
         assertOnlyTheRetiredMemberLeft();
+    }
+
+    @Test
+    void aLoadBalancerIsAddedWithoutKeepingTheRetiredMembersOfAnother() throws IOException {
+        startWith();
+        String added = moto.classic();
+        String[] existing = instances(2);
+        moto.elb.registerInstancesWithLoadBalancer(request -> request.loadBalancerName(added)
+                .instances(Stream.of(existing)
+                        .map(id -> Instance.builder().instanceId(id).build())
+                        .toList()));
+        String firstKey = elb(added, "multiple", existing[0]);
+        String remedy = CheckReport.of(
+                        lbmanager("announce", firstKey, "--check", "--json").run())
+                .row("elb/us-east-1/" + added + " other members")
+                .remedy();
+        String heading = heading(remedy, "^to keep such members, follow docs/lbmanager-runbook\\.md#([\\w-]+)$");
+
+        systemctl(follow(heading, "\n1. ").next("systemctl"));
+        etcd.put(firstKey, "");
+        assertThat(CheckReport.of(lbmanager("--check", "--json").run()).with("warning"))
+                .filteredOn(row -> row.detail().contains("would deregister " + existing[1]))
+                .extracting(CheckReport.Row::remedy)
+                .containsExactly(remedy);
+        etcd.put(elb(added, "multiple", existing[1]), "");
+        Runbook resume = follow(heading, "\n4. ");
+        assertThat(withSettings(resume.next("systemd-run")).out()).isEmpty();
+        systemctl(resume.next("systemctl"));
+
+        delete(key(retired));
+        awaitMembers(healthy);
+        assertThat(moto.members(added)).containsExactly(existing);
+    }
+
+    @Test
+    void theKeysOfAnLbmanagerBelowThePathAreNotDeletedAsMalformed() throws IOException {
+        String staging = moto.classic();
+        String member = instance();
+        String stagingKey = PATH + "staging/elb/us-east-1/" + staging + "/multiple/" + member;
+        String typo = key(retired).replace("multiple", "multi");
+        etcd.put(stagingKey, "");
+        etcd.put(typo, "");
+        manager("--config-path", PATH + "staging");
+        awaitMembersOf(staging, member);
+        startWith();
+        assertThat(unit.err()).contains("malformed key", stagingKey, typo);
+
+        String heading = linkAfter("Troubleshooting", "`malformed key`");
+        Runbook steps = new Runbook("lbmanager-runbook.md", heading);
+        steps.says("If a reported key belongs to another lbmanager");
+        String otherPath = steps.next("--config-path").substring("--config-path ".length());
+        systemctl(follow(heading, "\n1. ").next("systemctl"));
+        Stream.of(stagingKey, typo).filter(key -> !key.startsWith(otherPath)).forEach(this::delete);
+        InProcess.Run status = withSettings(steps.next("systemd-run"));
+        assertThat(status.out()).contains(members);
+        assertThat(status.exit()).isEqualTo(65);
+        steps.says("exit with 65");
+        Runbook resume = follow(heading, "\n4. ");
+        InProcess.Run preview = withSettings(resume.next("systemd-run"));
+        assertThat(preview.out()).isEmpty();
+        assertThat(preview.exit()).isEqualTo(65);
+        systemctl(resume.next("systemctl"));
+
+        assertThat(unit.err()).contains(stagingKey).doesNotContain(typo);
+        assertThat(moto.members(staging)).containsExactly(member);
+        assertThat(moto.members(web)).containsExactly(members);
     }
 
     @Test

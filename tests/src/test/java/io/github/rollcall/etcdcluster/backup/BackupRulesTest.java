@@ -245,6 +245,6 @@ class BackupRulesTest {
     void aBackupWarnsAboutAnotherGroupInTheStore() {
         scene.store.add(
                 Instant.EPOCH, 8, 1, Provenance.of(Map.of("rollcall-history", "1", "rollcall-group", "staging")));
-        assertThat(InProcess.logOf(this::take)).contains("staging", "one prefix per group");
+        assertThat(InProcess.logOf(this::take)).contains("another cluster's backups", "staging");
     }
 }

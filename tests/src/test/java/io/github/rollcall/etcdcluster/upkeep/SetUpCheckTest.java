@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.harness.CheckProof;
 import io.github.rollcall.harness.CheckReport;
 import io.github.rollcall.harness.EtcdLab;
@@ -219,8 +220,7 @@ class SetUpCheckTest {
         CheckReport.Row row = report.row("lifecycle hooks");
         assertThat(row.result()).isEqualTo("warning");
         assertThat(row.detail()).contains("cannot tell", "autoscaling:DescribeLifecycleHooks");
-        assertThat(row.remedy())
-                .containsSubsequence("lifecycle-hooks.json", "etcd-watch", "running nodes", "create the hooks");
+        assertThat(row.remedy()).endsWith(Runbooks.ADD_HOOKS);
     }
 
     @ParameterizedTest
@@ -229,9 +229,9 @@ class SetUpCheckTest {
             textBlock =
                     """
             EC2         | ok      | ''
-            ELB         | warning | set the group's health check type to EC2
-            EBS,ELB     | warning | set the group's health check type to EBS
-            VPC_LATTICE | warning | set the group's health check type to EC2
+            ELB         | warning | see docs/etcd-aws-cluster-runbook.md#troubleshooting
+            EBS,ELB     | warning | see docs/etcd-aws-cluster-runbook.md#troubleshooting
+            VPC_LATTICE | warning | see docs/etcd-aws-cluster-runbook.md#troubleshooting
             """)
     void bothUnitsWarnAboutTheHealthChecksOfALoadBalancer(String type, String result, String remedy) {
         String instances = lab.nodes().stream()

@@ -104,9 +104,7 @@ class WatchHealthTest {
                             .isBetween(now + 29 * 86_400, now + 30 * 86_400);
                 }
                 assertThat(watcher.get("/status.json"))
-                        .contains(
-                                "Renew it on every node and for new instances",
-                                "#renew-certificates-before-they-expire");
+                        .contains("expires at", "#renew-certificates-before-they-expire");
                 assertThat(watcher.metric("rollcall_etcd_zone_holds_quorum")).isNaN();
             }
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BootstrapRules {
-    private static final String SAME_OPTIONS = "use the same options on every node";
+    private static final String OTHER_OPTIONS = "see " + Runbooks.TROUBLESHOOTING;
 
     /** A node that must confirm that it has no data. */
     private record Witness(String who, String peerUrl) {}
@@ -89,8 +89,7 @@ final class BootstrapRules {
         }
         if (!(view.origin() instanceof Origin.Blocked) && !view.named(cluster).isFounding(view.foundingToken())) {
             return new Wait(who + " started a cluster with another token or backup than this node would use ("
-                    + view.foundingToken() + "); " + SAME_OPTIONS + ", including --restore, and the same etcd"
-                    + " version");
+                    + view.foundingToken() + "); " + OTHER_OPTIONS);
         }
         List<Witness> witnesses = cluster.members().stream()
                 .filter(member -> !view.isGone(member))
@@ -135,9 +134,8 @@ final class BootstrapRules {
     private Decision unconfirmed(Witness witness, Kind kind) {
         return new WaitForBoot(
                 witness.who() + " has not reported that it has no data (" + kind + ")",
-                "it may be a member that has the cluster's data. Start etcd-aws-cluster on it, and check that the"
-                        + " security group allows ports " + view.urls().clientPort() + " and "
-                        + view.urls().peerPort() + ". Terminate the instance only if it has no data; see "
+                "it may have the cluster's data. Check its log, and that the security group allows ports "
+                        + view.urls().clientPort() + " and " + view.urls().peerPort() + "; see "
                         + Runbooks.TROUBLESHOOTING);
     }
 
@@ -151,7 +149,7 @@ final class BootstrapRules {
         String reason = witness.who() + " has no data either, but " + offer.describe();
         if (offer.objectsTo(list, token)) {
             // The nodes may have read the group or the store at different moments.
-            return Optional.of(new WaitForBoot(reason + "; this node has " + list + ", token " + token, SAME_OPTIONS));
+            return Optional.of(new WaitForBoot(reason + "; this node has " + list + ", token " + token, OTHER_OPTIONS));
         }
         // A node without a list cannot found a second cluster next to founders that have started.
         boolean isFollowing = view.followedList() != null;

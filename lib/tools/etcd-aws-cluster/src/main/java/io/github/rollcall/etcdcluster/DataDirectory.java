@@ -99,9 +99,8 @@ record DataDirectory(
         return RollcallException.withRemedy(
                 ExitCode.CONFIG,
                 failure.getMessage() + " for the user " + user(),
-                "if etcd runs as another user, run the tool as that user or as root; for the image, use docker run --user with a"
-                        + " numeric ID. If etcd runs as this user, and " + (isInSeparateWal ? wal : dataDir)
-                        + " holds only etcd's files, correct their owner with chown -R",
+                "check that the tool runs as etcd's user, and that this user owns " + (isInSeparateWal ? wal : dataDir)
+                        + ". For the image, use docker run --user with a numeric ID",
                 cause);
     }
 

@@ -26,15 +26,13 @@ final class EtcdVariables {
     /**
      * One of etcd's ports.
      *
-     * @param scheme the variable that selects the port's scheme
      * @param urls the variables that ask for TLS if they contain an https URL
      * @param tls the variables that have no effect on the port without TLS
      */
-    private record Port(String name, String scheme, List<String> urls, List<String> tls) {}
+    private record Port(String name, List<String> urls, List<String> tls) {}
 
     private static final Port CLIENT = new Port(
             "client",
-            "ETCD_CLIENT_SCHEME",
             List.of("ETCD_LISTEN_CLIENT_URLS", "ETCD_ADVERTISE_CLIENT_URLS"),
             List.of(
                     "ETCD_CERT_FILE",
@@ -47,7 +45,6 @@ final class EtcdVariables {
 
     private static final Port PEER = new Port(
             "peer",
-            "ETCD_PEER_SCHEME",
             List.of("ETCD_LISTEN_PEER_URLS", "ETCD_INITIAL_ADVERTISE_PEER_URLS"),
             List.of(
                     "ETCD_PEER_CERT_FILE",
@@ -101,8 +98,7 @@ final class EtcdVariables {
             warnings.add(Finding.warning(
                     "with this tool's output, etcd's " + port.name() + " port is open and unencrypted, despite "
                             + String.join(", ", ignored),
-                    "TLS needs " + port.scheme() + "=https or --" + port.name()
-                            + "-scheme https; for a running cluster, follow " + Runbooks.TLS));
+                    "see " + Runbooks.VARIABLES));
         }
     }
 

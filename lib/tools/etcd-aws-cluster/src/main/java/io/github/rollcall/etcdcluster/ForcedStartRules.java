@@ -28,8 +28,7 @@ final class ForcedStartRules {
         // The unit does not retry this exit code. A retry would force the cluster once the others are unreachable.
         return Optional.of(new Decision.Refuse(
                 VARIABLE + " is set, but a quorum of the other members is running, and this start would remove them;"
-                        + " remove the variable from this node's settings and from the user data, and start etcd again."
-                        + " To keep only this node's data instead, first stop etcd on the other members",
+                        + " remove the variable from this node's settings and from the user data, and start etcd again",
                 ExitCode.USAGE));
     }
 

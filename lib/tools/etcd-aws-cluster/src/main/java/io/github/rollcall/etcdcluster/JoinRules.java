@@ -59,7 +59,7 @@ final class JoinRules {
             String theirs = URI.create(urls.get(0)).getScheme();
             return Refuse.withRemedy(
                     "the members' peer URLs use " + theirs + ", but this node's would be " + view.peerUrl(),
-                    "use --peer-scheme " + theirs + " on every node. To change the scheme of the cluster, follow "
+                    "use --peer-scheme " + theirs + " on this node. To change the scheme of the cluster, follow "
                             + Runbooks.TLS);
         }
         return me == null ? notListed() : replace(me);

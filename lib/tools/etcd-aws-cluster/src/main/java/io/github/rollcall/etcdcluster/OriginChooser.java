@@ -150,13 +150,10 @@ final class OriginChooser {
         }
         return new Origin.Blocked(
                 "needs --restore",
-                new Decision.Refuse(
-                        "no instance has data, but " + store.url() + " has backups; " + describeLatest(resolver)
-                                + ". First check on every node that etcd's data is not on an unmounted disk, or in another directory than "
-                                + view.options().dataDir()
-                                + ". If the data is lost, use either --restore latest (or --restore KEY) on every node to restore a backup, or"
-                                + " --restore never to found an empty cluster. Remove --restore KEY or never when the cluster is healthy; see "
-                                + Runbooks.TOTAL_LOSS));
+                new Decision.Refuse("no instance has data, but " + store.url() + " has backups; "
+                        + describeLatest(resolver) + ". This node's data directory is "
+                        + view.options().dataDir() + ". No cluster is founded without --restore; follow "
+                        + Runbooks.TOTAL_LOSS));
     }
 
     private static String describeLatest(BackupResolver resolver) {
@@ -204,21 +201,14 @@ final class OriginChooser {
                     new Decision.Wait(
                             "nothing is restored, because the member " + survivor.get() + " outside this group; a"
                                     + " restore would create a second cluster. That member may have newer data than the backup; follow "
-                                    + Runbooks.FAILED_RESTORE
-                                    + (isCopy
-                                                    || source.group()
-                                                            .mayBe(surroundings
-                                                                    .requester()
-                                                                    .group())
-                                            ? ""
-                                            : resolver.howToCopy(backup))));
+                                    + Runbooks.FAILED_RESTORE));
         }
         listed.newerThan(backup)
                 .filter(newer -> choice instanceof RestoreChoice.Named)
                 .ifPresent(newer -> log.warn(
                         "restoring an older backup",
                         "--restore names " + backup.key() + ", but its cluster has the newer backup " + newer.describe()
-                                + "; unless you mean to go back, restore that backup instead"));
+                                + "; the later writes are not restored"));
         if (source.group().isKnown()
                 && (isCopy
                         || source.group()

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Port;
 import io.github.rollcall.etcdcluster.ProbeResult.PortState;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
@@ -37,8 +38,8 @@ final class PeerReach {
                         + " voting members, and its etcd needs " + needed + ": " + details
                         + ". Check that the security group allows port "
                         + view.urls().peerPort()
-                        + ", then check the ETCD_PEER_ variables or --peer-cacert, --peer-cert and --peer-key."
-                        + " Correct a wrong URL with etcdctl member update",
+                        + ", then check the ETCD_PEER_ variables or --peer-cacert, --peer-cert and --peer-key; see "
+                        + Runbooks.TROUBLESHOOTING,
                 ExitCode.UNAVAILABLE);
     }
 

@@ -38,7 +38,8 @@ final class PortFindings {
             return Finding.failed(
                     port.problem().exit(), port.problem().problem(), "check the scheme, the port, and " + tlsSettings);
         }
-        String allow = "allow TCP port " + URI.create(url).getPort() + " from this host in the security group";
+        String allow = "check that the security group allows TCP port "
+                + URI.create(url).getPort() + " from this host";
         if (port.state() == PortState.SILENT) {
             return Finding.failed(ExitCode.UNAVAILABLE, url + " is unreachable", allow);
         }
@@ -51,6 +52,6 @@ final class PortFindings {
                         url + " refuses connections, although etcd is running there",
                         "check --client-port, --peer-port, etcd's listen addresses and the host's firewall")
                 : Finding.warning(
-                        url + " refuses connections: etcd is not running there", "start etcd on that instance");
+                        url + " refuses connections: etcd is not running there", "check etcd on that instance");
     }
 }

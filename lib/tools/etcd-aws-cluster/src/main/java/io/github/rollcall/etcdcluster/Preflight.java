@@ -218,9 +218,8 @@ final class Preflight {
                 ExitCode.CONFIG,
                 "the etcd on the PATH is " + installed + ", and the cluster has a member with etcd "
                         + oldest.seriesName() + ": " + consequence,
-                "install etcd " + oldest.seriesName() + ", or "
-                        + oldest.nextSeries().seriesName() + " to upgrade, also in the user data or the image; see "
-                        + Runbooks.UPGRADE,
+                "install etcd " + oldest.seriesName()
+                        + " on this node and for new instances. To upgrade the cluster, follow " + Runbooks.UPGRADE,
                 null);
     }
 

@@ -185,9 +185,7 @@ final class Restorer implements AutoCloseable {
     private static RollcallException damaged(String problem, RollcallException cause) {
         return new RollcallException(
                 ExitCode.DATA,
-                problem + ". Nothing was restored. To restore an older backup, choose one with --list-backups and use"
-                        + " --restore KEY on every node. Remove that option when the cluster is healthy; see "
-                        + Runbooks.TOTAL_LOSS,
+                problem + ". Nothing was restored. To restore an older backup, follow " + Runbooks.TOTAL_LOSS,
                 cause);
     }
 
@@ -211,8 +209,9 @@ final class Restorer implements AutoCloseable {
         Log.of(view.id()).info("restore done", "key", backup.key(), "revision", data.revision(), "bump", bump);
         if (bump == 0) {
             Log.of(view.id())
-                    .warn(command().program() + " " + command().version() + " cannot raise the revision; restart"
-                            + " clients that watch or cache keys");
+                    .warn(command().program() + " " + command().version()
+                            + " cannot raise the revision, so clients can keep outdated keys; see "
+                            + Runbooks.AFTER_RESTORE);
         }
         data.alarms().stream().map(DatabaseSummary.Alarm::type).distinct().forEach(alarm -> Log.of(view.id())
                 .warn("the backup contains a " + alarm + " alarm, so the restored cluster rejects writes; when it has"
@@ -220,7 +219,7 @@ final class Restorer implements AutoCloseable {
     }
 
     private static String remedy(String alarm) {
-        return "follow " + (alarm.equals("NOSPACE") ? Runbooks.FREE_SPACE : Runbooks.RESTORED_ALARM);
+        return "follow " + (alarm.equals("NOSPACE") ? Runbooks.FREE_SPACE : Runbooks.AFTER_RESTORE);
     }
 
     /** Returns the time that successful calls of {@link #stage} have taken. */

@@ -2,6 +2,7 @@ package io.github.rollcall.etcdcluster;
 
 import io.github.rollcall.etcd.EtcdMember;
 import io.github.rollcall.etcd.EtcdMembership;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.ProbeResult.Kind;
 import io.github.rollcall.etcdcluster.internal.start.Decision;
 import java.util.Optional;
@@ -62,6 +63,6 @@ final class StartRules {
     private static Decision alreadyListening(String urls) {
         return Decision.Refuse.withRemedy(
                 "etcd or another program listens at " + urls + ", but the data directory is empty",
-                "set --data-dir, --peer-port and --peer-scheme to the values that this etcd uses");
+                "compare --data-dir, --peer-port and --peer-scheme with its settings; see " + Runbooks.TROUBLESHOOTING);
     }
 }

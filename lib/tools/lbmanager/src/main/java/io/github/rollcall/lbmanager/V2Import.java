@@ -108,13 +108,13 @@ public final class V2Import {
     private void warnAboutLeftovers(List<V2Key> v2, List<V2Plan.Key> all) {
         long expiring = v2.stream().filter(V2Key::expires).count();
         if (expiring > 0) {
-            log.warn("copies of keys with a TTL do not expire; use --follow to mirror their expiry", "keys", expiring);
+            log.warn("copies of keys with a TTL do not expire; see docs/import-v2.md#what-is-copied", "keys", expiring);
         }
         long deleted =
                 all.stream().filter(key -> key.v2().isEmpty() && key.isCopy()).count();
         if (deleted > 0) {
             log.warn(
-                    "keys that were deleted from v2 are still in v3; use --follow to mirror deletions",
+                    "keys that were deleted from v2 are still in v3; see docs/import-v2.md#what-is-copied",
                     "keys",
                     deleted);
         }

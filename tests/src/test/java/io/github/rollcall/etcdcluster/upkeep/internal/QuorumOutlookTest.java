@@ -3,8 +3,11 @@ package io.github.rollcall.etcdcluster.upkeep.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.upkeep.internal.MemberCondition.State;
+import io.github.rollcall.install.boot.Runbook;
 import io.github.rollcall.process.Status.Level;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,15 +45,14 @@ class QuorumOutlookTest {
     /** New subnets make the group replace an instance, which a cluster survives only if it tolerates a failure. */
     @ParameterizedTest
     @ValueSource(strings = {"UNREACHABLE", "UNKNOWN"})
-    void newSubnetsAreAdvisedOnlyAfterEveryMemberIsServing(String state) {
-        String subnets = "give the Auto Scaling group subnets in three zones";
-
+    void zonesAreAddedOnlyThroughTheStepsThatRequireHealthyMembers(String state) throws IOException {
         assertThat(outlookOf("LEADER:a FOLLOWER:a " + state + ":b").risks())
-                .noneMatch(risk -> risk.toString().contains(subnets))
-                .anyMatch(risk -> risk.toString().contains("first make sure that every member is serving"));
+                .noneMatch(risk -> risk.toString().contains("subnets"))
+                .anyMatch(risk -> risk.toString().contains("to add zones, follow " + Runbooks.RESIZE));
+        new Runbook("etcd-aws-cluster-runbook.md", "A new image or size").says("reports all members healthy");
 
         QuorumOutlook repaired = outlookOf("LEADER:a FOLLOWER:a FOLLOWER:b");
-        assertThat(repaired.risks()).singleElement().asString().contains(subnets);
+        assertThat(repaired.risks()).singleElement().asString().contains(Runbooks.RESIZE);
         assertThat(repaired.failuresTolerated()).hasValue(1);
     }
 

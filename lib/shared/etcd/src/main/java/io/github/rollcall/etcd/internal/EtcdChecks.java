@@ -27,6 +27,10 @@ import org.jspecify.annotations.NullMarked;
 /** Checks that etcd is reachable, has a quorum, and grants the access that a tool needs. */
 @NullMarked
 public final class EtcdChecks {
+    /** The remedy for a denied request. It grants nothing, because the denial may protect another set-up's keys from a wrong prefix. */
+    public static final String RIGHTS =
+            "check the user and the prefix; for etcdctl role grant-permission, see docs/security.md#rights-in-etcd";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PROBE_TTL = Duration.ofSeconds(60);
     private static final String PROBE = ".rollcall-check-";
@@ -63,7 +67,7 @@ public final class EtcdChecks {
             try {
                 return Finding.ok("keys found: " + connection.all(prefix).size());
             } catch (RollcallException e) {
-                return failure(e, "read", prefix);
+                return failure(e);
             }
         });
     }
@@ -74,7 +78,7 @@ public final class EtcdChecks {
         list.add(
                 "etcd write " + prefix,
                 etcd,
-                connection -> withLease(connection, prefix, "wrote and deleted a probe key", lease -> {
+                connection -> withLease(connection, "wrote and deleted a probe key", lease -> {
                     connection.transaction().ifAbsent(key).put(key, "", lease).commit();
                     connection.transaction().delete(key).commit();
                 }));
@@ -100,14 +104,14 @@ public final class EtcdChecks {
                 "etcd write " + prefix,
                 etcd,
                 connection -> severity.apply(
-                        withLease(connection, prefix, "etcd authorized a write that has no effect", lease -> connection
+                        withLease(connection, "etcd authorized a write that has no effect", lease -> connection
                                 .transaction()
                                 .ifCreatedAt(key, Long.MAX_VALUE)
                                 .put(key, "", lease)
                                 .commit())));
     }
 
-    private static Finding withLease(EtcdConnection etcd, String prefix, String success, LongConsumer write) {
+    private static Finding withLease(EtcdConnection etcd, String success, LongConsumer write) {
         try {
             Lease lease = Lease.grant(etcd, PROBE_TTL);
             try {
@@ -117,7 +121,7 @@ public final class EtcdChecks {
             }
             return Finding.ok(success);
         } catch (RollcallException e) {
-            return failure(e, "readwrite", prefix);
+            return failure(e);
         }
     }
 
@@ -130,18 +134,12 @@ public final class EtcdChecks {
         }
     }
 
-    private static Finding failure(RollcallException e, String permission, String prefix) {
+    private static Finding failure(RollcallException e) {
         if (EtcdRefusal.PERMISSION_DENIED.caused(e)) {
-            return Finding.failed(
-                    e.exit(),
-                    e.problem(),
-                    "etcdctl role grant-permission ROLE --prefix=true " + permission + " " + prefix);
+            return Finding.failed(e.exit(), e.problem(), RIGHTS);
         }
         return e.problem().contains("database space exceeded")
-                ? Finding.failed(
-                        e.exit(),
-                        e.problem(),
-                        "take a backup first, and follow docs/etcd-recovery.md#free-space-in-a-full-database")
+                ? Finding.failed(e.exit(), e.problem(), "follow " + Runbooks.FREE_SPACE)
                 : Finding.failed(e);
     }
 

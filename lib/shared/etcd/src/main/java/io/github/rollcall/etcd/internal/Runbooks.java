@@ -12,10 +12,13 @@ public final class Runbooks {
     public static final String UPGRADE = "docs/etcd-aws-cluster-runbook.md#upgrading-etcd";
     public static final String ADD_HOOKS = "docs/etcd-aws-cluster-runbook.md#adding-the-lifecycle-hooks";
     public static final String VARIABLES = "docs/etcd-aws-cluster-reference.md#etcds-own-variables";
+    public static final String RESIZE = "docs/etcd-aws-cluster-runbook.md#a-new-image-or-size";
     public static final String TLS = "docs/etcd-aws-cluster-runbook.md#turning-on-tls-in-a-running-cluster";
     public static final String EXISTING_DATA = "docs/etcd-aws-cluster-reference.md#existing-data";
     public static final String LEARNER = "docs/etcd-aws-cluster-reference.md#joining-as-a-learner";
     public static final String TROUBLESHOOTING = "docs/etcd-aws-cluster-runbook.md#troubleshooting";
+    public static final String BACKUP_SET_UP = "docs/etcd-backups.md#set-up";
+    public static final String RETENTION = "docs/etcd-backups.md#retention";
     public static final String DEFRAGMENTATION = "docs/etcd-backups.md#defragmentation";
     public static final String RECOVERY = "docs/etcd-recovery.md#etcd-recovery";
     public static final String TOTAL_LOSS = "docs/etcd-recovery.md#restore-after-a-total-loss";
@@ -30,7 +33,8 @@ public final class Runbooks {
     public static final String FREE_SPACE = "docs/etcd-recovery.md#free-space-in-a-full-database";
     public static final String RENEW = "docs/etcd-recovery.md#renew-certificates-before-they-expire";
     public static final String RENEW_EXPIRED = "docs/etcd-recovery.md#renew-expired-certificates";
-    public static final String RESTORED_ALARM = "docs/etcd-recovery.md#what-a-restore-means-for-clients";
+    public static final String COPY = "docs/etcd-recovery.md#start-a-copy-of-a-running-cluster";
+    public static final String AFTER_RESTORE = "docs/etcd-recovery.md#what-a-restore-means-for-clients";
 
     private Runbooks() {}
 

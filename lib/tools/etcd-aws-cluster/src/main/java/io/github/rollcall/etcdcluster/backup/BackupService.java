@@ -344,8 +344,8 @@ public final class BackupService {
 
     private void warnAboutOtherClusters(Histories before, Backup backup, Provenance provenance) {
         for (History other : Succession.strangers(before, backup, provenance)) {
-            log.warn("another cluster's backups are in " + store.url() + ": " + other.describe()
-                    + "; use one prefix per group");
+            log.warn("another cluster's backups are in " + store.url() + ": " + other.describe() + "; see "
+                    + Runbooks.TROUBLESHOOTING);
         }
         for (String key : EarlierData.replacedBy(before, backup, provenance)) {
             log.warn(

@@ -1,5 +1,6 @@
 package io.github.rollcall.etcdcluster.backup;
 
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.internal.history.Histories;
 import io.github.rollcall.etcdcluster.backup.internal.history.History;
 import io.github.rollcall.etcdcluster.backup.internal.history.HistoryReader;
@@ -54,8 +55,8 @@ final class Pruner {
                 .toList();
         if (numbered.size() < expired.size()) {
             log.info(
-                    "keeping backups of an earlier version, because the store has no retention policy yet;"
-                            + " pass a --keep- option to record one",
+                    "keeping backups of an earlier version, because the store has no retention policy yet;" + " see "
+                            + Runbooks.RETENTION,
                     "backups",
                     expired.size() - numbered.size());
         }

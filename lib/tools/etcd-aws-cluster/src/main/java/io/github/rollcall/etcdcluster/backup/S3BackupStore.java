@@ -307,7 +307,7 @@ final class S3BackupStore implements HistoryStore, ProbedStore, CheckedDownloads
         return RollcallException.withRemedy(
                 ExitCode.DATA,
                 "the backup " + url(backup) + " is damaged: " + fault,
-                "choose another one from --list-backups and pass its key to --restore",
+                "choose another one from --list-backups",
                 null);
     }
 

@@ -85,7 +85,7 @@ public final class Snapshot implements AutoCloseable {
                     ExitCode.DATA,
                     "the database of member " + Long.toHexString(origin.memberId()) + " is damaged and was not"
                             + " uploaded: " + e.getMessage()
-                            + "; if the other members have a quorum, replace this member as in "
+                            + "; see "
                             + Runbooks.REPLACE_MEMBER);
         } catch (IOException | RuntimeException e) {
             file.close();

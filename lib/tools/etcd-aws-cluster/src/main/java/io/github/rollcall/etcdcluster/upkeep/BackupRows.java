@@ -6,6 +6,7 @@ import io.github.rollcall.check.internal.Fact;
 import io.github.rollcall.check.internal.Finding;
 import io.github.rollcall.check.internal.Remedies;
 import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.GroupChecks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.BackupStore;
@@ -108,8 +109,7 @@ final class BackupRows {
                     "restore",
                     Finding.warning(
                             "after a total loss, the group would wait for an operator",
-                            "if the data directory is correct and its disk is mounted before each start, add --restore latest, also in"
-                                    + " the user data"));
+                            "for an automatic restore, follow " + Runbooks.BACKUP_SET_UP));
             return;
         }
         list.add("restore command", backup.optional(), found -> programs.restoreCommand(found.flatMap(any -> any)));
@@ -147,8 +147,9 @@ final class BackupRows {
         return BackupSize.problem(backup)
                 .or(() -> newerThan(backup)
                         .map(newer -> Finding.warning(
-                                backup.key() + " is older than " + newer.describe(),
-                                "restore the newer backup, unless you mean to go back")))
+                                backup.key() + " is older than " + newer.describe()
+                                        + ", so a restore would lose the later writes",
+                                "see " + Runbooks.TOTAL_LOSS)))
                 .orElseGet(() -> named(backup));
     }
 

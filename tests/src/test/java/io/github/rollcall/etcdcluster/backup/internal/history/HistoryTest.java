@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.rollcall.etcd.EtcdMember;
+import io.github.rollcall.etcd.internal.Runbooks;
 import io.github.rollcall.etcdcluster.backup.Backup;
 import io.github.rollcall.etcdcluster.backup.internal.history.Requester.GroupState;
 import io.github.rollcall.etcdcluster.backup.internal.history.Succession.Group;
@@ -81,11 +82,10 @@ class HistoryTest {
     void aNewGroupContinuesADeletedGroupButNotAnExistingOne() {
         Backup blue = backUp("blue", 1, 5);
         existingGroups.put("blue", GroupState.HAS_INSTANCES);
-        assertRefused("green", "that group still exists", "every node", "s3://backups/OTHER_PREFIX/" + blue.name());
-        assertRefused("green", "#start-a-copy-of-a-running-cluster");
+        assertRefused("green", "that group still exists", Runbooks.FAILED_RESTORE);
         assertThatThrownBy(() -> latest("green")).hasMessageNotContaining("delete");
         existingGroups.put("blue", GroupState.EMPTY);
-        assertRefused("green", "that group still exists", "no instances", "delete that group");
+        assertRefused("green", "that group still exists", "no instances", Runbooks.FAILED_RESTORE);
 
         existingGroups.clear();
         assertThat(latest("green")).isEqualTo(blue);
@@ -103,12 +103,7 @@ class HistoryTest {
         restore("green", 2, blue);
         Backup green = backUp("green", 2, 6);
         assertRefusedInOrder(
-                "blue",
-                green.key(),
-                blue.key(),
-                "green in us-east-1 continued",
-                "every node",
-                "#restore-after-a-total-loss");
+                "blue", green.key(), blue.key(), "green in us-east-1 continued", "#restore-after-a-total-loss");
 
         restore("red", 3, green);
         Backup red = backUp("red", 3, 7);

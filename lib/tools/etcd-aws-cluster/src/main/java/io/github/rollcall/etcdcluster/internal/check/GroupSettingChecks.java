@@ -29,10 +29,8 @@ public final class GroupSettingChecks {
     private static final Set<String> APPLICATION_CHECKS = Set.of("ELB", "VPC_LATTICE");
 
     private static final String RISK = "an instance refresh or a scale-in can lose the quorum or all data";
-    private static final String ADD_HOOKS = "first grant examples/iam/lifecycle-hooks.json. Then run etcd-watch with"
-            + " --launch-hook and --termination-hook, in the launch template and on the running nodes. Only then create the"
-            + " hooks, because a launch hook that nothing completes terminates every new node; see "
-            + Runbooks.ADD_HOOKS;
+    private static final String ADD_HOOKS =
+            "a launch hook that nothing completes terminates every new node, so follow " + Runbooks.ADD_HOOKS;
 
     private record Group(AwsClients aws, String name) {}
 
@@ -100,8 +98,7 @@ public final class GroupSettingChecks {
             return Finding.warning(
                     "the launch hook has the default result CONTINUE, so an instance refresh replaces the members even"
                             + " with nodes that cannot join",
-                    "confirm that etcd-watch completes the hook, and set its default result to ABANDON; see "
-                            + Runbooks.ADD_HOOKS);
+                    "follow " + Runbooks.ADD_HOOKS);
         }
         return Finding.ok("launch: " + names(launch) + "; termination: " + names(termination)
                 + "; etcd-watch must complete one of each");
@@ -118,18 +115,15 @@ public final class GroupSettingChecks {
                 ", ", hooks.stream().map(LifecycleHook::lifecycleHookName).toList());
     }
 
-    /** The type can be a list, such as {@code EBS,ELB}. An update replaces the whole list, so the remedy keeps the other types. */
+    /** The type can be a list, such as {@code EBS,ELB}. */
     private static Finding healthChecks(String type) {
-        List<String> types = Stream.of(type.split(",")).map(String::strip).toList();
-        List<String> harmless =
-                types.stream().filter(one -> !APPLICATION_CHECKS.contains(one)).toList();
-        if (harmless.equals(types)) {
+        if (Stream.of(type.split(",")).map(String::strip).noneMatch(APPLICATION_CHECKS::contains)) {
             return Finding.ok("the type is " + type + ", which does not depend on etcd");
         }
         return Finding.warning(
                 "the type is " + type
                         + ", so the group can terminate the nodes that have the data: etcd's /health fails"
                         + " during an alarm, without a quorum and during a recovery",
-                "set the group's health check type to " + (harmless.isEmpty() ? "EC2" : String.join(",", harmless)));
+                "see " + Runbooks.TROUBLESHOOTING);
     }
 }

@@ -34,8 +34,7 @@ public sealed interface CertificateExpiry {
             return Optional.of(new Risk(
                     hasExpired ? Level.ERROR : Level.WARNING,
                     "the certificate of " + source + (hasExpired ? " expired at " : " expires at ") + end,
-                    "renew it on every node and for new instances; follow "
-                            + (hasExpired ? Runbooks.RENEW_EXPIRED : Runbooks.RENEW)));
+                    "follow " + (hasExpired ? Runbooks.RENEW_EXPIRED : Runbooks.RENEW)));
         }
     }
 

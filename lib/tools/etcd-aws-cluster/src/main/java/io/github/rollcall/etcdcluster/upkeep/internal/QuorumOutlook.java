@@ -66,27 +66,23 @@ public record QuorumOutlook(List<MemberCondition> members, Map<String, String> z
                 risks.add(new Risk(
                         Level.ERROR,
                         "this node sees no quorum: " + count,
-                        "start the other members, and check the security group; do not terminate an instance that has data; see "
-                                + Runbooks.RECOVERY));
+                        "do not terminate an instance that has data; see " + Runbooks.RECOVERY));
             } else if (tolerated == 0) {
                 risks.add(new Risk(
                         Level.WARNING,
                         "one more failure would lose the quorum: " + count,
                         serving() < voters
                                 ? "repair the members that are not serving, or follow " + Runbooks.REPLACE_MEMBER
-                                : "run at least three members"));
+                                : "to run at least three members, follow " + Runbooks.RESIZE));
             }
         });
         // The zone of a single member adds nothing to the first warning.
         if (voters > 1 && spread() instanceof Spread.Concentrated zone) {
-            risks.add(
-                    new Risk(
-                            Level.WARNING,
-                            "an outage of %s would lose the quorum: it has %s of %s voting members"
-                                    .formatted(zone.zone(), zone.voters(), voters),
-                            voters().stream().allMatch(MemberCondition::isServing)
-                                    ? "give the Auto Scaling group subnets in three zones"
-                                    : "first make sure that every member is serving, and only then add subnets in more zones, because the group then replaces instances"));
+            risks.add(new Risk(
+                    Level.WARNING,
+                    "an outage of %s would lose the quorum: it has %s of %s voting members"
+                            .formatted(zone.zone(), zone.voters(), voters),
+                    "to add zones, follow " + Runbooks.RESIZE));
         }
         return risks;
     }

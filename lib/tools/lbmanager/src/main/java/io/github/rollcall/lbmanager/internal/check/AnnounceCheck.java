@@ -142,8 +142,7 @@ public final class AnnounceCheck {
                     ? Finding.ok("lbmanager has run for the path " + path)
                     : Finding.warning(
                             "no lbmanager has run for the path " + path + ", so the key has no effect yet",
-                            "correct --config-path and repeat the check, or run lbmanager --check-unit lbmanager"
-                                    + " before you start lbmanager, because it deregisters members that have no key");
+                            "compare --config-path with lbmanager's path; if lbmanager is new, run its --check before you start it");
         } catch (RollcallException e) {
             return Finding.notChecked("cannot read lbmanager's records: " + e.problem());
         }

@@ -95,7 +95,7 @@ public final class DaemonCheck {
                 throw e;
             }
             throw RollcallException.withRemedy(
-                    e.exit(), e.problem(), "allow the etcd user to read " + path + "/ and " + records, e);
+                    e.exit(), e.problem() + "; lbmanager reads " + path + "/ and " + records, EtcdChecks.RIGHTS, e);
         }
     }
 

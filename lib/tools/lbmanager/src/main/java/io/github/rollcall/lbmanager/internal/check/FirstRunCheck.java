@@ -15,7 +15,6 @@ import io.github.rollcall.loadbalancer.Member;
 import io.github.rollcall.loadbalancer.MemberHealth;
 import io.github.rollcall.tool.RollcallException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +45,7 @@ final class FirstRunCheck {
         if (!plan.deregister().isEmpty()) {
             return Finding.warning(
                     "lbmanager would deregister " + withHealth(plan.deregister(), api, id, actual),
-                    ManagerRemedies.KEEP_MEMBERS
-                            + (Collections.disjoint(plan.deregister(), owned) ? ", or use --policy owned" : ""));
+                    ManagerRemedies.KEEP_MEMBERS);
         }
         if (!plan.heldBack().isEmpty()) {
             return Finding.warning(

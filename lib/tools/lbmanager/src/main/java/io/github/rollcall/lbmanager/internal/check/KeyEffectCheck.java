@@ -60,10 +60,7 @@ final class KeyEffectCheck {
         }
         String detail = "lbmanager will deregister " + FirstRunCheck.withHealth(caused, api, id, actual);
         if (before.members().isEmpty()) {
-            return Finding.warning(
-                    detail + ", because this is the first key of " + id,
-                    ManagerRemedies.KEEP_MEMBERS
-                            + ". If they never had a key, lbmanager also keeps them with --policy owned");
+            return Finding.warning(detail + ", because this is the first key of " + id, ManagerRemedies.KEEP_MEMBERS);
         }
         String reason = before.memberClass() == after.memberClass()
                 ? "the class single keeps only the newest member"
@@ -79,8 +76,7 @@ final class KeyEffectCheck {
     /** Reports that the effect of the key could not be determined. */
     static Finding unknown(String reason) {
         return Finding.notChecked(
-                reason + "; lbmanager deregisters every member that has no key",
-                "make sure that every member that must stay has a key; " + ManagerRemedies.KEYS);
+                reason + "; lbmanager deregisters every member that has no key", ManagerRemedies.KEEP_MEMBERS);
     }
 
     private static Set<Member> removed(DesiredMembers desired, Observation.Members actual) {

@@ -72,8 +72,7 @@ final class Route53Checks {
             if (deletes && deletion.exit() == ExitCode.REFUSED) {
                 problems.add(denied(
                         deletion,
-                        scope(toWrite.isEmpty() ? "the action DELETE" : "the actions UPSERT and DELETE", name, type)
-                                + "; DELETE is not needed with --policy upsert-only"));
+                        scope(toWrite.isEmpty() ? "the action DELETE" : "the actions UPSERT and DELETE", name, type)));
                 continue;
             }
             if (!toWrite.isEmpty()) {

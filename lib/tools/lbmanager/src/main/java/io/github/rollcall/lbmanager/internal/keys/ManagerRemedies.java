@@ -2,7 +2,7 @@ package io.github.rollcall.lbmanager.internal.keys;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The remedies that can deregister members. Each states the risk and names the section of the manual that has the steps. */
+/** The remedies that can deregister members. Each names the section of the manual that has the steps. */
 @NullMarked
 public final class ManagerRemedies {
     /** Removals are suspended after a reset of etcd. */
@@ -18,9 +18,7 @@ public final class ManagerRemedies {
             + " so follow docs/lbmanager-runbook.md#correcting-keys";
 
     /** Members would be deregistered, because they have no key or because a newer key supersedes their keys. */
-    public static final String KEEP_MEMBERS =
-            "if they must stay, every member needs a key of the class multiple; follow"
-                    + " docs/lbmanager-runbook.md#correcting-keys";
+    public static final String KEEP_MEMBERS = "to keep such members, follow docs/lbmanager-runbook.md#correcting-keys";
 
     /** A load balancer has lost all its keys, and may still have members. */
     public static final String NO_KEYS =

@@ -135,9 +135,7 @@ public final class V2Client {
             throw failure(ExitCode.REFUSED, "refused access to " + path + " (HTTP " + status + ")");
         }
         if (index < 0 && status == 404) {
-            throw failure(
-                    ExitCode.CONFIG,
-                    "is not enabled; start etcd 3.4 or 3.5 with --enable-v2, or name the old cluster with --from");
+            throw failure(ExitCode.CONFIG, "is not enabled; see docs/import-v2.md#importing-keys-from-etcds-v2-api");
         }
         if (index < 0 || (status != 200 && status != 404)) {
             throw failure(ExitCode.UNAVAILABLE, "returned HTTP " + status + " without a list of keys");

@@ -44,10 +44,8 @@ import org.jspecify.annotations.NullMarked;
 public final class BackupResolver {
     public static final String LATEST = "latest";
 
-    private static final String PASS_KEY =
-            "pass its key instead of latest. For a restore, every node needs the same --restore KEY, which must be removed when the cluster is healthy; see "
-                    + Runbooks.TOTAL_LOSS;
-    private static final String CHOOSE = "choose a backup from --list-backups, and " + PASS_KEY;
+    private static final String CHOOSE =
+            "use a key from --list-backups instead of latest; for a restore, follow " + Runbooks.TOTAL_LOSS;
 
     private final Histories histories;
     private final Lineage lineage;
@@ -103,14 +101,6 @@ public final class BackupResolver {
      */
     public boolean isCopy(Backup backup, Provenance provenance) {
         return histories.of(backup).isEmpty() && !provenance.group().mayBe(group);
-    }
-
-    /** Returns a sentence to append to a refusal. A copy in the group's own prefix cannot be told from a store that was moved. */
-    public String howToCopy(Backup backup) {
-        String bucket = store.url().replaceFirst("^(s3://[^/]+).*", "$1");
-        return ". To start a copy of a cluster that keeps running, keep its backup outside this group's prefix, and use --restore "
-                + bucket + "/OTHER_PREFIX/" + backup.name()
-                + " as in docs/etcd-recovery.md#start-a-copy-of-a-running-cluster, because lbmanager would apply the copied keys";
     }
 
     /** Returns the histories whose members must not be serving when the group restores a backup. */
@@ -199,17 +189,8 @@ public final class BackupResolver {
         }
         String problem = store.url() + " has no backup of this group, but " + history.describe()
                 + ", and that group still exists";
-        if (state == GroupState.EMPTY) {
-            throw refusal(
-                    problem + " with no instances",
-                    "delete that group if it is retired, and latest restores its data. Otherwise"
-                            + " choose a backup from --list-backups, and " + PASS_KEY);
-        }
         throw refusal(
-                problem,
-                "use one prefix per group. To take over that data, stop that cluster, choose its last backup from"
-                        + " --list-backups, and " + PASS_KEY
-                        + history.newest().map(this::howToCopy).orElse(""));
+                problem + (state == GroupState.EMPTY ? " with no instances" : ""), "see " + Runbooks.FAILED_RESTORE);
     }
 
     /** Returns true if a history has data that the chosen one may lack. A history without backups has the data that it restored. */
