@@ -56,7 +56,7 @@ class CheckRemediesTest {
     @Test
     void aNameThatIsSharedOnPurposeKeepsAllRecords() throws IOException {
         var records = shop.with(OPTIONS).dns().keys();
-        assertThat(dnsNames().remedy()).startsWith("if the projects share the name on purpose, set the label");
+        assertThat(dnsNames().remedy()).endsWith("#shared-names");
 
         shop.label("rollcall.service", "db");
         blog.label("rollcall.service", "db");
@@ -68,16 +68,14 @@ class CheckRemediesTest {
     @Test
     void theClientsOfAnAccidentallySharedNameAreSentToANameThatStays() throws IOException {
         Finding finding = dnsNames();
-        assertThat(finding.detail()).contains("use db.shop.compose.x");
+        assertThat(finding.detail()).contains("db.shop.compose.x resolves only to this project");
         assertThat(shop.with(OPTIONS).dns().names()).contains("db.shop.compose.x");
         assertThat(blog.with(OPTIONS).dns().names()).doesNotContain("db.shop.compose.x");
 
         // A label also changes the name in the project, so it must not be the next step.
         assertThat(shop.label("rollcall.service", "orders").with(OPTIONS).dns().names())
                 .containsExactly("orders.shop.compose.x", "orders.x");
-        assertThat(finding.remedy())
-                .endsWith("otherwise move the clients to the project's own name, and set no label,"
-                        + " because a different label also changes that name");
+        assertThat(finding.detail() + finding.remedy()).doesNotContain("label");
     }
 
     @Test
@@ -86,7 +84,7 @@ class CheckRemediesTest {
         Finding finding = check(
                 List.of(admin.label("rollcall.announce", API)),
                 (list, all) -> ContainerChecks.add(list, all, List.of()));
-        assertThat(finding.detail()).contains("if they may connect to it, publish it on all addresses");
+        assertThat(finding.detail()).endsWith("only on 127.0.0.1, which other hosts cannot reach");
         assertThat(finding.remedy()).startsWith("correct the labels");
 
         Publication corrected = admin.label("rollcall.announce", "").with(OPTIONS);
@@ -99,7 +97,7 @@ class CheckRemediesTest {
     void aRetiredContainerNeedNotBeStarted() {
         assertThat(check(List.of(), (list, all) -> ContainerChecks.add(list, all, List.of("retired")))
                         .remedy())
-                .isEqualTo("correct --container, or start the container if it should get traffic");
+                .isEqualTo("correct --container, or repeat the check while the container runs");
 
         Finding corrected = check(List.of(shop), (list, all) -> ContainerChecks.add(list, all, List.of("shop-db-1")));
 
@@ -109,7 +107,7 @@ class CheckRemediesTest {
     @Test
     void aFixedPortStaysWhileTheOtherServiceMoves() {
         shop.label("rollcall.announce", API);
-        assertThat(portReuse("8000-8099").remedy()).startsWith("keep each fixed host port");
+        assertThat(portReuse("8000-8099").remedy()).endsWith("#announced-ports");
 
         assertThat(portReuse("21200-21299").result()).isEqualTo(Finding.Result.OK);
     }

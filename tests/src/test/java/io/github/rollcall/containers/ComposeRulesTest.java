@@ -203,7 +203,7 @@ class ComposeRulesTest {
     @ParameterizedTest
     @CsvSource({
         "container:0123456789abcdef, set the label on that container",
-        "host, --network host",
+        "host, #containers-without-published-ports",
         "none, has no network"
     })
     void theRemedyFitsTheNetworkMode(String mode, String remedy) {
@@ -215,7 +215,7 @@ class ComposeRulesTest {
 
         assertThat(publication.problems())
                 .hasSize(2)
-                .allMatch(problem -> problem.contains(remedy) && !problem.contains(" -p"));
+                .allMatch(problem -> problem.contains(remedy) && !problem.contains("with -p"));
     }
 
     @Test
@@ -258,7 +258,7 @@ class ComposeRulesTest {
         assertThat(clashes(shop, replica, blog))
                 .singleElement()
                 .asString()
-                .contains("db.x also resolves to project 'blog'; use db.shop.compose.x");
+                .contains("db.x also resolves to project 'blog'; the name db.shop.compose.x");
     }
 
     private static List<String> clashes(Publication local, Publication... remote) {

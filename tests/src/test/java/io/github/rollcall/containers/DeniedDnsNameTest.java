@@ -13,6 +13,8 @@ import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
+import java.io.IOException;
+import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,16 +97,19 @@ class DeniedDnsNameTest extends EtcdPresenceScene {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theAdvisedGrantLetsTheDaemonWriteOtherNamesUnlessItsRoleIsLimited(boolean isLimited) {
+    void theAdvisedGrantLetsTheDaemonWriteOtherNamesUnlessItsRoleIsLimited(boolean isLimited) throws IOException {
         guarded = closed(EtcdServer.start());
         guarded.addUser("presence", "right", root + "/", DOMAIN + "api/");
         guarded.enableAuth("root");
         InProcess check = etcdPresence(options("api")).args("--check", "--json").env("ETCDCTL_USER", "presence:right");
         String remedy = CheckReport.of(check.run()).row("etcd read " + DOMAIN).remedy();
-        assertThat(remedy).startsWith("if the role should write only some keys below this prefix, use read instead");
-        String grant = remedy.replaceFirst(".*etcdctl ", "").replace("ROLE", "presence");
+        assertThat(remedy).isEqualTo("see docs/etcd-presence-reference.md#limited-write-access");
+        String grant = Files.readString(ToolRunner.root().resolve("docs/etcd-presence-reference.md"))
+                .replaceFirst("(?s).*`etcdctl (role grant-permission [^`]*)`.*", "$1")
+                .replace("ROLE", "presence")
+                .replace("PREFIX", DOMAIN);
 
-        assertThat(etcdctl("root:root", isLimited ? grant.replace("readwrite", "read") : grant))
+        assertThat(etcdctl("root:root", isLimited ? grant : grant.replace(" read ", " readwrite ")))
                 .isZero();
 
         assertThat(CheckReport.of(check.run()).exit()).isZero();

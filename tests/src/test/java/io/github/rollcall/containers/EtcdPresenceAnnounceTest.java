@@ -141,7 +141,7 @@ class EtcdPresenceAnnounceTest extends EtcdPresenceScene {
 
         run.says("alb/us-east-1/api has no member");
         assertThat(etcd().all(path + "/")).isEmpty();
-        assertThat(http(run, "/").body()).contains("run docker restart " + web);
+        assertThat(http(run, "/").body()).contains("has no member", "#switch-overs");
         assertThat(http(run, "/metrics").body()).contains(problems + "1.0");
 
         docker().docker("restart", "-t", "0", web);

@@ -171,7 +171,7 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         Traffic traffic = traffic();
         ComposeProject.buildImage(daemon, folder, "second");
         boolean hasHooks = !ComposeProject.isOfDebian13();
-        assertRefused(FAST + (hasHooks ? ", post_start: [{command: touch /hooked}]" : ""), "--adopt");
+        assertRefused(FAST + (hasHooks ? ", post_start: [{command: touch /hooked}]" : ""), "#moving-a-live-service");
 
         Run adoption = deploying("--adopt").says("etcdctl del " + key);
         assertThat(ToolRunner.command(
@@ -202,18 +202,19 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         up(FAST);
         String label = "labels: {rollcall.80.announce: '%s'}";
 
-        assertRefused(label.formatted("alb/us-east-1/apj/multiple/ip"), "apj: the load balancer", "--leave " + API);
-        assertRefused(label.formatted("${UNSET}"), "variable is not set", "--no-target");
+        assertRefused(
+                label.formatted("alb/us-east-1/apj/multiple/ip"), "apj: the load balancer", "no longer names " + API);
+        assertRefused(label.formatted("${UNSET}"), "variable is not set", "names no target");
         assertRefused("labels: {rollcall.81.announce: " + API + "/multiple}", "port 81 is not published");
         assertRefused("ports: !override ['127.0.0.1::80']", "published only on 127.0.0.1");
-        assertRefused("container_name: api", "remove container_name");
+        assertRefused("container_name: api", "the same container_name");
         assertRefused("imag: x", "imag");
         aws.deny("DescribeTargetHealth");
-        assertRefused(FAST, "--unverified " + API);
+        assertRefused(FAST, "DescribeTargetHealth", "#if-a-deployment-is-refused");
         aws.heal();
         assertThat(exits(78, deploying("--profile", "web")))
                 .contains("COMPOSE_PROFILES")
-                .doesNotContain("--unverified");
+                .doesNotContain("#if-a-deployment-is-refused");
         daemon.runContainer("sidecar", "--network", "container:shop-api-1");
         assertRefused(FAST, "sidecar would stay in the network namespace");
         daemon.docker("rm", "--force", "sidecar");
@@ -271,9 +272,9 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         String messages = exits(0, deploying("--no-target", "--linger=0s"));
         assertThat(daemon.docker("exec", "shop-api-2", "/bin/busybox", "cat", "/run/secrets/token", "/site"))
                 .isEqualTo("shoptext");
-        assertThat(messages.contains("add --no-recreate")).isEqualTo(ComposeProject.isOfDebian13());
+        assertThat(messages.contains("Compose 2.29.3 or later")).isEqualTo(ComposeProject.isOfDebian13());
         String id = shop.compose("ps", "--quiet", "api");
-        shop.compose("up", "--detach", "--no-recreate");
+        shop.compose("up", "--detach", "--no-deps", "db");
         assertThat(shop.compose("ps", "--quiet", "api")).isEqualTo(id);
         shop.compose("up", "--detach");
         assertThat(shop.compose("ps", "--quiet", "api").equals(id)).isNotEqualTo(ComposeProject.isOfDebian13());
@@ -296,13 +297,41 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         assertThat(containers()).containsExactly("shop-api-1");
 
         shop.overrideFile(file.formatted("backend", "depends_on: [api]", ""));
-        shop.compose("up", "--detach");
+        shop.compose("up", "--detach", "--no-deps", "api", "front", "agent");
         exits(0, deploying("--no-target", "--linger=0s"));
         // Docker's DNS server needs iptables, which the test's daemon lacks.
         assertThat(daemon.docker(
                         "inspect", "--format", "{{.NetworkSettings.Networks.shop_default.Aliases}}", "shop-api-2"))
                 .contains("backend");
         assertThat(daemon.docker("ps")).contains("shop-front-1", "shop-agent-1");
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void theManualsStepsStartAndReplaceOnlyTheirOwnContainers() throws IOException {
+        String file =
+                """
+                services:
+                  api: {labels: !reset {}, environment: {RELEASE: %1$s}, depends_on: [db]}
+                  db: {image: 'nginx:stable-alpine', environment: {RELEASE: %1$s}}
+                  agent: {image: 'nginx:stable-alpine', command: sleep 600, stop_grace_period: 0s, network_mode: 'service:api'}
+                """;
+        shop.overrideFile(file.formatted("a"));
+        shop.compose("up", "--detach", "db");
+        String database = shop.compose("ps", "--quiet", "db");
+        shop.overrideFile(file.formatted("b"));
+        assertThat(exits(78, deploying("--no-target"))).contains("has no replica");
+
+        shop.compose("up", "--detach", "--no-recreate", "api", "agent");
+        shop.overrideFile(file.formatted("c"));
+        assertThat(exits(78, deploying("--no-target"))).contains("network namespace");
+        shop.compose("up", "--detach", "--no-deps", "api", "agent");
+
+        assertThat(daemon.docker("inspect", "shop-api-1")).contains("RELEASE=c");
+        await().ignoreExceptions()
+                .until(() -> daemon.docker("exec", "shop-agent-1", "wget", "-qO-", "http://127.0.0.1/")
+                        .contains("first"));
+        assertThat(shop.compose("ps", "--quiet", "db")).isEqualTo(database);
     }
 
     @Test

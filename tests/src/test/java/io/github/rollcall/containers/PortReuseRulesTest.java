@@ -67,8 +67,7 @@ class PortReuseRulesTest {
         assertThat(finding.detail())
                 .containsPattern(
                         warns ? "of shop-api-1 .*: " + other.container().name() + "$" : "^no announced port");
-        // The last row shows that the warning ends if only the other service moves.
-        assertThat(finding.remedy().startsWith("keep each fixed host port")).isEqualTo(warns && setting.equals("8080"));
+        assertThat(finding.remedy().endsWith("#announced-ports")).isEqualTo(warns);
     }
 
     private static JsonNode portBindings(String hostPort) {

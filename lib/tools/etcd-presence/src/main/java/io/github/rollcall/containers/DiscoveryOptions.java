@@ -79,9 +79,9 @@ public final class DiscoveryOptions extends OptionGroup {
     List<String> warnings() {
         // CoreDNS removes exactly one part of a key when it converts the key to a name.
         return dnsPath != null && withoutSuffix(dnsPath, "/").lastIndexOf('/') > 0
-                ? List.of("--dns-path is " + Printable.quote(dnsPath)
-                        + ", so CoreDNS returns SRV targets that do not resolve;"
-                        + " use a path with one part, such as " + DEFAULT_DNS_PATH + ", here and in the Corefile")
+                ? List.of(
+                        "--dns-path is " + Printable.quote(dnsPath)
+                                + ", so CoreDNS returns SRV targets that do not resolve; see docs/etcd-presence-reference.md#dns")
                 : List.of();
     }
 

@@ -82,7 +82,7 @@ public final class EtcdPresenceCheck {
     /** Runs all checks, prints the report, and returns the exit code. */
     public int run(CheckOptions check) {
         return Checklist.run(check, list -> {
-            optionWarnings.forEach(warning -> list.report("options", Finding.warning(warning, "correct the option")));
+            optionWarnings.forEach(warning -> list.report("options", Finding.warning(warning, "")));
             Optional<String> given = Optional.ofNullable(options.hostIp());
             boolean needsIdentity = HostLookup.needsIdentity(discovery, given);
             Optional<Fact<InstanceIdentity>> instance =

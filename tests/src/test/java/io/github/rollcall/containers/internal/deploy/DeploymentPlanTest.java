@@ -35,47 +35,47 @@ class DeploymentPlanTest {
             api                           | api admin                    |                     |
             api invalid                   | api                          |                     |
             api                           | invalid                      |                     | a label is ignored; correct the label
-            api                           | api single                   |                     | for every member of this target; otherwise
-            api                           | READY                        | leave=api           | a database or a scheduler needs docker compose up
-            api                           | api typo=missing             |                     | if the target exists in another account
-            api                           | admin                        |                     | if that target no longer needs this service
-            api                           | api single                   |                     | use class multiple
-            single                        | single                       |                     | which causes a gap
+            api                           | api single                   |                     | with class single
+            api                           | READY                        | leave=api           | names no target; correct its label, or see
+            api                           | api typo=missing             |                     | #if-a-deployment-is-refused
+            api                           | admin                        |                     | no longer names alb/us-east-1/api; correct its label, or see
+            api                           | api single                   |                     | before it is verified; see
+            single                        | single                       |                     | with class single
             single                        | api                          | leave=single        |
-            api                           | typo=missing                 |                     | typo: the load balancer & --leave alb/us-east-1/api
-            api                           | api admin typo=missing       |                     | --unverified alb/us-east-1/typo
+            api                           | typo=missing                 |                     | typo: the load balancer & no longer names alb/us-east-1/api
+            api                           | api admin typo=missing       |                     | alb/us-east-1/typo: the load balancer
             READY                         | typo=missing                 |                     | does not exist
-            api                           | api typo=denied              |                     | denied; if this host can never read
+            api                           | api typo=denied              |                     | denied; see
             api=down                      | api=down                     |                     | down; try again when AWS responds
             api=down FAILING              | api=down                     |                     | try again
             api=down UNHEALTHY            | api=down                     |                     |
             api=down STOPPED              | api=down typo=missing        |                     | typo
             api=down UNHEALTHY, api=down  | api=down                     |                     | try again
             api=unverified                | api=unverified               | unverified=api      |
-            api                           | READY                        |                     | --leave & --no-target
-            api                           | READY                        | leave=api           | --no-target
-            api                           | READY                        | no-target           | --leave
+            api                           | READY                        |                     | no longer names & names no target
+            api                           | READY                        | leave=api           | names no target
+            api                           | READY                        | no-target           | no longer names
             api                           | READY                        | leave=api no-target |
             api                           | admin                        | leave=api           |
             api                           | api admin                    | leave=api           | still names alb/us-east-1/api
-            api gone=missing              | api                          |                     | --leave alb/us-east-1/gone
+            api gone=missing              | api                          |                     | no longer names alb/us-east-1/gone
             api gone=missing              | api                          | leave=gone          |
-            api gone=denied               | api                          | leave=gone          | --unverified alb/us-east-1/gone
-            api, admin                    | api                          |                     | --leave alb/us-east-1/admin
-            fixed                         | api                          |                     | --adopt
-            fixed                         | elb                          |                     | host port 3000 closes & --adopt
+            api gone=denied               | api                          | leave=gone          | alb/us-east-1/gone: denied
+            api, admin                    | api                          |                     | no longer names alb/us-east-1/admin
+            fixed                         | api                          |                     | may be registered by hand
+            fixed                         | elb                          |                     | host port 3000 closes & may be registered by hand
             fixed                         | api                          | adopt               | is in no target of the release
             fixed hand=IN_SERVICE         | api                          | adopt               |
             fixed hand=unverified         | api=unverified               | adopt               |
             fixed                         | elb                          | adopt               | host port 3000 closes
             fixed STOPPED                 | api                          | adopt               |
             fixed, api                    | api                          | adopt               |
-            own hand=IN_SERVICE           | api                          |                     | --adopt
+            own hand=IN_SERVICE           | api                          |                     | may be registered by hand
             own                           | api                          |                     |
             fixed                         | READY                        | no-target           |
             fixed api                     | api admin                    |                     |
-            fixed api hand=IN_SERVICE     | api admin                    |                     | --adopt
-            hand=OUT_OF_SERVICE           | api                          |                     | --adopt
+            fixed api hand=IN_SERVICE     | api admin                    |                     | may be registered by hand
+            hand=OUT_OF_SERVICE           | api                          |                     | may be registered by hand
             hand=DRAINING                 | api                          |                     |
             fixed api                     | fixed api                    |                     | host port 3000
             fixed api STOPPED             | fixed api                    |                     |
@@ -141,7 +141,7 @@ class DeploymentPlanTest {
             READY                   | {"deploy": {"replicas": 2}} |            | 2
             READY                   | {"scale": 3}                | replicas=4 | 4
             READY                   | {"scale": 0}                |            | the service's file asks for no replica
-            READY                   | {"container_name": "api"}   |            | two replicas cannot have the same name
+            READY                   | {"container_name": "api"}   |            | two replicas cannot have the same container_name
                                     | {}                          |            | the project shop has no replica of api
             """)
     void theNumberOfNewReplicas(String existing, String settings, String options, String expected) throws IOException {
@@ -193,7 +193,7 @@ class DeploymentPlanTest {
                 new MemberStates(Map.of()),
                 SampleReplicas.request(null));
 
-        assertSentences(plan.warnings(), "the provider db" + (isOld ? " & --no-recreate" : ""));
+        assertSentences(plan.warnings(), "the provider db" + (isOld ? " & Compose 2.29.3 or later" : ""));
     }
 
     private static ServiceDefinition definition(String settings) throws IOException {

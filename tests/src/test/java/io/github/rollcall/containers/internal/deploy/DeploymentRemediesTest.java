@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Follows each conditional remedy of a deployment for each of its causes. No test may lose a request. */
+/** Follows each conditional remedy of a deployment, from its message or from the manual, for each of its causes. No test may lose a request. */
 class DeploymentRemediesTest {
     private final SimulatedHost host = new SimulatedHost(1, 2);
 
@@ -20,10 +20,12 @@ class DeploymentRemediesTest {
         }
     }
 
-    private void assertRefused(String options, String remedy) {
+    private void assertRefused(String options, String message) {
         List<String> before = host.names();
         assertThat(host.deploy(options)).as("%s", host.log).isEqualTo(78);
-        assertThat(host.log).contains(remedy).doesNotContain("starting");
+        assertThat(host.log)
+                .contains(message, Objection.SEE_MANUAL)
+                .doesNotContain("starting", "--unverified", "--leave", "--no-target");
         assertThat(host.names()).isEqualTo(before);
     }
 
@@ -44,7 +46,7 @@ class DeploymentRemediesTest {
     @Test
     void aMistypedTargetIsCorrectedAndStillVerified() {
         host.label = List.of("api", "admim");
-        assertRefused("", "the AWS account; if the target exists in another account, give --unverified");
+        assertRefused("", "admim: the load balancer or hosted zone does not exist");
 
         host.label = List.of("api", "admin");
         rejectNewReplicas("admin");
@@ -55,7 +57,7 @@ class DeploymentRemediesTest {
     @Test
     void aTargetInAnotherAccountIsSkippedAndTheOtherTargetIsStillVerified() {
         host.label = List.of("api", "foreign");
-        assertRefused("", "give --unverified alb/us-east-1/foreign");
+        assertRefused("", "foreign: the load balancer or hosted zone does not exist");
 
         rejectNewReplicas("api");
         assertRolledBack("unverified=foreign");
@@ -66,7 +68,7 @@ class DeploymentRemediesTest {
     @Test
     void aTargetIsStillVerifiedAfterAnOutageOfAws() {
         host.aws.throttle(StrictAws.ANY, Duration.ofHours(1));
-        assertRefused("", "try again when AWS responds; if this host can never read that target");
+        assertRefused("", "try again when AWS responds");
 
         host.aws.heal();
         rejectNewReplicas("api");
@@ -77,7 +79,7 @@ class DeploymentRemediesTest {
     @Test
     void aTargetThatWasDroppedByMistakeKeepsItsMembers() {
         host.label = List.of("admin");
-        assertRefused("", "correct its label; if that target no longer needs this service, give --leave");
+        assertRefused("", "correct its label");
 
         host.label = List.of("api", "admin");
         host.atEachStep =
@@ -89,7 +91,7 @@ class DeploymentRemediesTest {
     @Test
     void aTargetThatIsNoLongerNeededIsLeft() {
         host.label = List.of("admin");
-        assertRefused("", "give --leave alb/us-east-1/api");
+        assertRefused("", "no longer names alb/us-east-1/api");
 
         assertDeploys("leave=api", 2);
 
@@ -99,7 +101,7 @@ class DeploymentRemediesTest {
     @Test
     void aLostLabelIsCorrectedInsteadOfAllowed() {
         host.label = List.of();
-        assertRefused("", "the release names no target; if it needs one, correct its label");
+        assertRefused("", "the release names no target; correct its label");
 
         host.label = List.of("api");
 
@@ -120,7 +122,7 @@ class DeploymentRemediesTest {
     void theSurplusOfAnInterruptedDeploymentNeedsNoAction() {
         host.time.after(Duration.ofSeconds(20), () -> host.shutdown.request("SIGINT"));
         assertThat(host.deploy("")).isEqualTo(75);
-        assertThat(host.check("").table()).contains("has 4 replicas", "after an interrupted deployment, no action");
+        assertThat(host.check("").table()).contains("has 4 replicas");
 
         assertDeploys("", 2);
     }

@@ -59,9 +59,9 @@ class TakeoverTest {
             delimiter = '|',
             textBlock =
                     """
-            elb     | 21100       | 21100       | refusal: share the host port 21100; elb/us-east-1/web has the whole host
-            elb     | 21100       | 21200-21299 | refusal: 21100 closes with the old replicas; elb/us-east-1/web has the whole host
-            elb     | 21100       | 21101       | refusal: needs docker compose up
+            elb     | 21100       | 21100       | refusal: share the host port 21100, and elb/us-east-1/web has the whole host
+            elb     | 21100       | 21200-21299 | refusal: 21100 closes with the old replicas, and elb/us-east-1/web has the whole host
+            elb     | 21100       | 21101       | refusal: #if-a-deployment-is-refused
             elb     | 21100       |             | refusal: 21100 closes
             elb     | 21200-21299 | 21300-21399 |
             elb     |             |             |
@@ -70,7 +70,7 @@ class TakeoverTest {
             route53 | 21200-21299 | 21200-21299 |
             route53 | 21100       |             | warning: 21100 closes
             route53 |             |             |
-            alb     | 21100       | 21100       | refusal: if no client or proxy needs that port number, publish a range
+            alb     | 21100       | 21100       | refusal: share the host port 21100; see
             alb     | 21100       | 21200-21299 | warning: 21100 closes
             """)
     void ports(String target, String old, String next, String expected) {
@@ -109,14 +109,14 @@ class TakeoverTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            'HostConfig': {'NetworkMode': 'container:ID'}                         | false | refusal: if front does not need localhost
+            'HostConfig': {'NetworkMode': 'container:ID'}                         | false | refusal: would stay in the network namespace
             'HostConfig': {'PidMode': 'container:ID'}                             | false | refusal: would be killed
             'HostConfig': {'PidMode': 'container:0123456789ab'}                   | false | refusal: would be killed
             'HostConfig': {'PidMode': 'container:other', 'IpcMode': 'host'}       | false |
             'HostConfig': {'IpcMode': 'container:ID'}                             | false | warning: IPC namespace
             'HostConfig': {'VolumesFrom': ['ID:ro']}                              | false | warning: keeps the volumes
-            'HostConfig': {'Links': ['/shop-api-1:/front/api']}                   | false | refusal: default bridge, move them to a network; replace the link with depends_on
-            'NetworkSettings': {'Networks': {'n': {'Links': ['shop-api-1:api']}}} | false | refusal: network alias
+            'HostConfig': {'Links': ['/shop-api-1:/front/api']}                   | false | refusal: front has a link
+            'NetworkSettings': {'Networks': {'n': {'Links': ['shop-api-1:api']}}} | false | refusal: front has a link
             'NetworkSettings': {'Networks': {'n': {'Links': ['shop-api-1:api']}}} | true  |
             'NetworkSettings': {'Networks': {'n': {'Links': ['shop-api-10:a']}}}  | false |
             'NetworkSettings': {'Networks': {'n': {'Links': ['api:a', '01:b']}}}  | false |

@@ -38,7 +38,7 @@ public final class ContainerChecks {
                     name,
                     Finding.warning(
                             "is not running, so its labels and ports were not checked",
-                            "correct --container, or start the container if it should get traffic")));
+                            "correct --container, or repeat the check while the container runs")));
             all.forEach(publication ->
                     findings.put(publication.container().name(), describe(publication, !named.isEmpty())));
             findings.forEach((name, finding) -> rows.report("container " + name, finding));
@@ -111,7 +111,7 @@ public final class ContainerChecks {
                             .get(name);
                     return missing == null
                             ? Finding.ok("Docker has this network")
-                            : Finding.warning(missing, "correct --network, or create the network");
+                            : Finding.warning(missing, "correct --network, unless the network is created later");
                 });
             }
         }
@@ -136,8 +136,7 @@ public final class ContainerChecks {
                     ? Finding.ok("no Compose project shares a name by accident; CoreDNS itself was not asked")
                     : Finding.warning(
                             clashes.stream().map(Conflict::sentence).distinct().collect(Collectors.joining(". ")),
-                            "if the projects share the name on purpose, set the label rollcall.service to that name in each;"
-                                    + " otherwise move the clients to the project's own name, and set no label, because a different label also changes that name");
+                            "see docs/etcd-presence-reference.md#shared-names");
         });
     }
 }

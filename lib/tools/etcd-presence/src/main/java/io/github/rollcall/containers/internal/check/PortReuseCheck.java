@@ -57,7 +57,7 @@ public final class PortReuseCheck {
         }
         Set<String> endangered = new TreeSet<>();
         Set<String> rivals = new TreeSet<>();
-        boolean hasFixedPort = false;
+
         for (Publication publication : selected) {
             for (Announcement announcement : publication.announcements()) {
                 for (Binding own : announced(publication, announcement, all)) {
@@ -65,7 +65,6 @@ public final class PortReuseCheck {
                         if (own.canPassTo(other) && !isSameService(own.container(), other.container(), announcement)) {
                             endangered.add(publication.container().name());
                             rivals.add(other.container().published().name());
-                            hasFixedPort |= own.range().first() == own.range().last();
                         }
                     }
                 }
@@ -76,11 +75,7 @@ public final class PortReuseCheck {
                 : Finding.warning(
                         "after a restart, Docker can give a port of %.200s to another service, which then gets its requests: %.200s"
                                 .formatted(String.join(", ", endangered), String.join(", ", rivals)),
-                        (hasFixedPort
-                                        ? "keep each fixed host port, because clients may use it, and give each other service its own range"
-                                        : "give each announced service its own range")
-                                + " of host ports below 32768, such as 21200-21299:80;"
-                                + " first allow the range in the security group; see docs/etcd-presence-reference.md#announced-ports");
+                        "see docs/etcd-presence-reference.md#announced-ports");
     }
 
     /** Returns the bindings that a load balancer can reach. */

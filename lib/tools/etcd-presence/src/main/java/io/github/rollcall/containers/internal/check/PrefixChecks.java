@@ -18,21 +18,21 @@ import org.jspecify.annotations.NullMarked;
 /** Checks the access to every prefix that the daemon uses. Other programs watch these prefixes, so no probe causes an event. */
 @NullMarked
 public final class PrefixChecks {
-    private static final String IF_LIMITED =
-            "if the role should write only some keys below this prefix, use read instead of readwrite: ";
+    /** The remedy for a prefix that a user may read, although it may write only some of the keys. */
+    private static final String SEE_LIMITED_ACCESS = "see docs/etcd-presence-reference.md#limited-write-access";
 
     private PrefixChecks() {}
 
     /** Adds the rows for reading and writing below a prefix. The read is of one key, because a prefix can hold a whole fleet's keys. */
     public static void access(Checklist list, Fact<EtcdConnection> etcd, String prefix) {
-        list.add("etcd read " + prefix, etcd, connection -> read(connection, prefix, ""));
+        list.add("etcd read " + prefix, etcd, connection -> read(connection, prefix, grant(prefix)));
         EtcdChecks.writeUnobserved(list, etcd, prefix);
     }
 
     /** Adds the rows for the DNS records. An etcd user must read the whole domain, but may be limited to writing its own services. */
     public static void dns(
             Checklist list, Fact<EtcdConnection> etcd, DnsRecords dns, Fact<List<Publication>> publications) {
-        list.add("etcd read " + dns.prefix(), etcd, connection -> read(connection, dns.prefix(), IF_LIMITED));
+        list.add("etcd read " + dns.prefix(), etcd, connection -> read(connection, dns.prefix(), SEE_LIMITED_ACCESS));
         list.group("etcd DNS records", publications.optional(), (rows, all) -> {
             List<String> prefixes = all.orElse(List.of()).stream()
                     .flatMap(one -> one.dns().keys().keySet().stream())
@@ -76,7 +76,7 @@ public final class PrefixChecks {
                         connection,
                         AnnouncementJournal.ROOT + known.instanceId().orElseThrow() + "/"));
         list.group("etcd journal", inputs, (rows, known) -> {
-            Finding read = read(known.etcd(), known.prefix(), "");
+            Finding read = read(known.etcd(), known.prefix(), grant(known.prefix()));
             rows.report(
                     "etcd read " + known.prefix(),
                     read.orWarning("after a crash, the keys of stopped containers stay until they expire"));
@@ -102,8 +102,8 @@ public final class PrefixChecks {
                     .map(Announcement::balancerPrefix)
                     .distinct()
                     .sorted()
-                    .forEach(prefix ->
-                            rows.add("etcd read " + prefix, etcd, connection -> read(connection, prefix, IF_LIMITED)
+                    .forEach(prefix -> rows.add(
+                            "etcd read " + prefix, etcd, connection -> read(connection, prefix, SEE_LIMITED_ACCESS)
                                     .orWarning("a switch in class single may go unnoticed")));
             announcements.stream()
                     .map(one -> one.path().key(one.member().balancer() + "/"))
@@ -113,8 +113,12 @@ public final class PrefixChecks {
         });
     }
 
-    /** Tests a read. After a denial, the remedy starts with the condition, which can be empty. */
-    private static Finding read(EtcdConnection etcd, String prefix, String condition) {
+    private static String grant(String prefix) {
+        return "etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix;
+    }
+
+    /** Tests a read. The remedy applies to a denial. */
+    private static Finding read(EtcdConnection etcd, String prefix, String remedy) {
         try {
             var unused = etcd.get(prefix);
             return Finding.ok("etcd authorized a read");
@@ -122,10 +126,7 @@ public final class PrefixChecks {
             if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
-            return Finding.failed(
-                    e.exit(),
-                    e.problem(),
-                    condition + "etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix);
+            return Finding.failed(e.exit(), e.problem(), remedy);
         }
     }
 }

@@ -58,7 +58,8 @@ public final class DeploymentCheck {
                 new Finding(
                         Finding.Result.NOT_CHECKED,
                         "the image is not on this host, and --check does not pull or build it",
-                        "run docker compose pull or docker compose build, and repeat the check",
+                        "run docker compose pull %1$s or docker compose build %1$s, and repeat the check"
+                                .formatted(service.request().service()),
                         ExitCode.CONFIG));
         add(DELAY, Finding.notChecked("the release was not checked"));
     }

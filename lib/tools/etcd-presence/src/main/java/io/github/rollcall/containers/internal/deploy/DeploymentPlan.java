@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.internal.deploy;
 
+import static io.github.rollcall.containers.internal.deploy.Objection.SEE_MANUAL;
 import static io.github.rollcall.containers.internal.deploy.Objection.refusal;
 import static io.github.rollcall.containers.internal.deploy.Objection.warning;
 
@@ -32,7 +33,6 @@ record DeploymentPlan(
         List<Reference> references,
         MemberStates aws,
         DeployRequest request) {
-    private static final String ADOPTION = "docs/guides/compose.md#moving-a-live-service";
     private static final String TARGETS = "targets";
 
     /** Before 2.29.3, {@code --no-deps} changes the hash by which Compose recognizes an unchanged service. */
@@ -57,14 +57,10 @@ record DeploymentPlan(
         if (all.isEmpty()) {
             throw refused(
                     "the project " + definition.project() + " has no replica of " + request.service(),
-                    "check --project-name and --project-directory;"
-                            + " if the service does not run on this host yet, start it with docker compose up --detach");
+                    "check --project-name and --project-directory, or " + SEE_MANUAL);
         }
         if (definition.hasContainerName()) {
-            throw refused(
-                    "two replicas cannot have the same name",
-                    "if a proxy, a cron job or another client uses that name, first make it use the service's name,"
-                            + " as docker compose exec does; then remove container_name from the service");
+            throw refused("two replicas cannot have the same container_name", SEE_MANUAL);
         }
         for (Replica replica : all) {
             if (replica.state() == Replica.State.PAUSED) {
@@ -97,7 +93,8 @@ record DeploymentPlan(
         // The targets of an invalid label would look dropped, and the remedy for that would be wrong.
         if (!release().problems().isEmpty()) {
             return release().problems().stream()
-                    .map(problem -> refusal("labels", problem, "correct the label, or repeat the daemon's options"))
+                    .map(problem ->
+                            refusal("labels", problem, "correct the label, or give this command the daemon's options"))
                     .toList();
         }
         List<Objection> refusals = new ArrayList<>();
@@ -205,8 +202,7 @@ record DeploymentPlan(
             warnings.add(warning(
                     "replicas",
                     "the service has " + size(old) + " replicas, and its file reduces them to " + created.size(),
-                    "if you have scaled the service, give that number with --replicas;"
-                            + " after an interrupted deployment, no action is needed"));
+                    "if you have scaled the service, give that number with --replicas"));
         }
     }
 
@@ -225,7 +221,7 @@ record DeploymentPlan(
                     subject,
                     "with depends_on and Compose " + version
                             + ", the next docker compose up recreates all replicas, even if nothing has changed",
-                    "add --no-recreate to docker compose up, or deploy with Compose 2.29.3 or later"));
+                    "deploy with Compose 2.29.3 or later, or see docs/etcd-presence-reference.md#compose"));
         }
     }
 
@@ -233,12 +229,11 @@ record DeploymentPlan(
         String target = member.balancerName();
         boolean isKept = release().targets().contains(target);
         if (isKept && member.isSingle()) {
-            boolean wasSingle = Replica.members(old).stream().anyMatch(Announcement::isSingle);
+
             refusals.add(refusal(
                     TARGETS,
                     target + ": with class single, a new replica takes all traffic before it is verified",
-                    "if several members may serve at once, use class multiple for every member of this target"
-                            + (wasSingle ? "; in either case, " : "; otherwise ") + Takeover.NEEDS_COMPOSE_UP));
+                    SEE_MANUAL));
         }
         boolean isRepair = old.stream().noneMatch(Replica::isHealthy)
                 && Replica.targets(old).contains(target);
@@ -251,15 +246,10 @@ record DeploymentPlan(
 
     /** Without verification, a release that the target rejects replaces the serving release. No wrong setting justifies that. */
     private String ifUnreadable(Announcement member, RollcallException failure) {
-        String unverified = ", give --unverified " + member.balancerName();
-        if (aws.isMissing(member)) {
-            return "if the target exists in another account" + unverified;
-        }
-        if (failure.exit() == ExitCode.CONFIG) {
+        if (failure.exit() == ExitCode.CONFIG && !aws.isMissing(member)) {
             return "";
         }
-        return (failure.isTransient() ? "try again when AWS responds; " : "")
-                + "if this host can never read that target" + unverified;
+        return (failure.isTransient() ? "try again when AWS responds, or " : "") + SEE_MANUAL;
     }
 
     private void checkChangedTargets(List<Objection> refusals) {
@@ -267,19 +257,13 @@ record DeploymentPlan(
         Replica.targets(old).stream()
                 .filter(target -> !kept.contains(target) && !request.leave().contains(target))
                 .forEach(target -> refusals.add(refusal(
-                        TARGETS,
-                        "the release no longer names " + target,
-                        "correct its label; if that target no longer needs this service, give --leave " + target)));
+                        TARGETS, "the release no longer names " + target, "correct its label, or " + SEE_MANUAL)));
         kept.stream()
                 .filter(request.leave()::contains)
                 .forEach(target -> refusals.add(refusal(
                         TARGETS, "the release still names " + target, "remove it from the label or from --leave")));
         if (kept.isEmpty() && !request.noTarget()) {
-            refusals.add(refusal(
-                    TARGETS,
-                    "the release names no target",
-                    "if it needs one, correct its label; both releases run at once, so a database or a scheduler"
-                            + " needs docker compose up; for any other service, give --no-target"));
+            refusals.add(refusal(TARGETS, "the release names no target", "correct its label, or " + SEE_MANUAL));
         }
     }
 
@@ -295,7 +279,7 @@ record DeploymentPlan(
             refusals.add(refusal(
                     TARGETS,
                     replica.name() + " may be registered by hand, and the first key would deregister it",
-                    "follow " + ADOPTION + ", and give --adopt"));
+                    "see docs/guides/compose.md#moving-a-live-service"));
             return;
         }
         boolean isAbsent = candidates.stream().anyMatch(member -> !member.isShared())
@@ -305,8 +289,7 @@ record DeploymentPlan(
             refusals.add(refusal(
                     TARGETS,
                     replica.name() + " is in no target of the release, and may serve another one",
-                    "correct the label, or write its key as in " + ADOPTION
-                            + "; if it gets no traffic, run docker compose up --detach instead"));
+                    "correct the label, or " + SEE_MANUAL));
         }
     }
 

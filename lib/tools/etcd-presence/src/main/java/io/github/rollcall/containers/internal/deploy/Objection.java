@@ -12,6 +12,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Objection(String subject, Finding finding) {
+    /** The remedy of a refusal whose cause is unknown, or whose steps can cost traffic. That section has each step with its condition. */
+    static final String SEE_MANUAL = "see docs/etcd-presence-reference.md#if-a-deployment-is-refused";
+
     static Objection refusal(String subject, String problem, String remedy) {
         return new Objection(subject, Finding.failed(ExitCode.CONFIG, problem, remedy));
     }

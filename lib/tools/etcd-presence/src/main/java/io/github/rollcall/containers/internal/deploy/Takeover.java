@@ -1,5 +1,6 @@
 package io.github.rollcall.containers.internal.deploy;
 
+import static io.github.rollcall.containers.internal.deploy.Objection.SEE_MANUAL;
 import static io.github.rollcall.containers.internal.deploy.Objection.refusal;
 import static io.github.rollcall.containers.internal.deploy.Objection.warning;
 
@@ -47,9 +48,6 @@ record Takeover(
         List<NetworkAddress> fixedAddresses,
         List<Reference> references,
         DeployRequest request) {
-    static final String COMPOSE_UP = "docker compose up, which causes a gap";
-    static final String NEEDS_COMPOSE_UP = "the service needs " + COMPOSE_UP;
-
     List<Objection> objections() {
         return Stream.of(
                         references.stream().flatMap(reference -> judge(reference).stream()),
@@ -75,16 +73,12 @@ record Takeover(
         return switch (reference.kind()) {
             case NETWORK_NAMESPACE ->
                 Optional.of(refusal(
-                        subject,
-                        other + " would stay in the network namespace of a removed replica",
-                        NEEDS_COMPOSE_UP + "; if " + other
-                                + " does not need localhost, replace its network_mode with a network in that step"));
+                        subject, other + " would stay in the network namespace of a removed replica", SEE_MANUAL));
             case PID_NAMESPACE ->
                 Optional.of(refusal(
                         subject,
                         other + " shares the PID namespace of an old replica, and would be killed with it",
-                        NEEDS_COMPOSE_UP + "; if " + other
-                                + " does not need the service's processes, remove its pid setting in that step"));
+                        SEE_MANUAL));
             case IPC_NAMESPACE ->
                 Optional.of(warning(
                         subject,
@@ -94,9 +88,7 @@ record Takeover(
                 Optional.of(refusal(
                         subject,
                         other + " has a link to an old replica, and could no longer resolve the link's name",
-                        "if the containers are on Docker's default bridge, move them to a network;"
-                                + " replace the link with depends_on, and with a network alias if its name is not "
-                                + request.service() + "; apply that change with " + COMPOSE_UP));
+                        SEE_MANUAL));
             case ONE_OFF_LINK -> Optional.empty();
             case VOLUMES_FROM ->
                 old.stream().allMatch(one -> one.mounts().equals(release().mounts()))
@@ -163,14 +155,15 @@ record Takeover(
     }
 
     private Stream<Objection> sharedPorts() {
-        String remedy = wholeHost()
-                .orElse("if no client or proxy needs that port number, publish a range, such as 21200-21299; otherwise "
-                        + NEEDS_COMPOSE_UP);
         return release().fixedPorts().stream()
                 .sorted()
                 .filter(port -> created.size() > 1
                         || old.stream().anyMatch(one -> one.hostPorts().contains(port)))
-                .map(port -> refusal("ports", "two replicas cannot share the host port " + port, remedy));
+                .map(port -> refusal(
+                        "ports",
+                        "two replicas cannot share the host port " + port
+                                + wholeHost().orElse(""),
+                        SEE_MANUAL));
     }
 
     private Stream<Objection> lostPorts() {
@@ -180,14 +173,13 @@ record Takeover(
                 .filter(port -> !release().fixedPorts().contains(port))
                 .map(port -> "the host port " + port + " closes with the old replicas")
                 .map(problem -> wholeHost()
-                        .map(remedy -> refusal("ports", problem, remedy))
+                        .map(reason -> refusal("ports", problem + reason, SEE_MANUAL))
                         .orElse(warning(
                                 "ports", problem, "if a client or a proxy needs that port number, keep the port")));
     }
 
     /** Docker starts no second container with the same IP address. A shared MAC address misdirects the packets of both. */
     private Stream<Objection> sharedAddresses() {
-        String remedy = "if nothing needs that address, remove it from the service; otherwise " + NEEDS_COMPOSE_UP;
         return fixedAddresses.stream()
                 .filter(address -> created.size() > 1
                         || old.stream()
@@ -197,7 +189,7 @@ record Takeover(
                                 "addresses",
                                 "two replicas will have " + address.describe() + ", so their connections can fail",
                                 "")
-                        : refusal("addresses", "two replicas cannot share " + address.describe(), remedy));
+                        : refusal("addresses", "two replicas cannot share " + address.describe(), SEE_MANUAL));
     }
 
     private Stream<Objection> lostAddresses() {
@@ -210,11 +202,10 @@ record Takeover(
                         "if a client uses that address, change it to the service's name"));
     }
 
-    /** Returns the remedy for a fixed port, if a target sends traffic to the host without learning a port from the release. */
+    /** Returns the reason why a fixed port is needed, if a target sends traffic to the host without learning a port from the release. */
     private Optional<String> wholeHost() {
         return release().hostTargets().stream()
                 .findFirst()
-                .map(target -> target + " has the whole host as its member, so keep the port that it uses; "
-                        + NEEDS_COMPOSE_UP);
+                .map(target -> ", and " + target + " has the whole host as its member");
     }
 }

@@ -85,8 +85,8 @@ public final class NameClashes {
                 dns.nameOf(service),
                 "the DNS name " + dns.nameOf(service) + " also resolves to "
                         + others.stream().limit(MOST_SHOWN).collect(Collectors.joining(", "))
-                        + (others.size() > MOST_SHOWN ? ", ..." : "") + "; use " + dns.nameOf(service, project)
-                        + ", or, if the name is shared on purpose, set the label rollcall.service to it"));
+                        + (others.size() > MOST_SHOWN ? ", ..." : "") + "; the name " + dns.nameOf(service, project)
+                        + " resolves only to this project"));
     }
 
     private static String describe(String project) {

@@ -72,6 +72,6 @@ final class Vacancies {
                 balancer,
                 balancer
                         + " has no member: this container was replaced in a switch, and its replacement is no longer announced;"
-                        + " to announce this container again, run docker restart " + candidate.container());
+                        + " see docs/etcd-presence-reference.md#switch-overs");
     }
 }

@@ -169,10 +169,9 @@ public final class AnnounceLabels {
         all.network()
                 .filter(network -> endpoint instanceof Endpoint.OnNetwork
                         && all.reachability().isBridge(network.name()))
-                .ifPresent(
-                        network -> findings.warning("the announced address is on the bridge network " + network.name()
-                                + ", which other hosts reach only through a route to this host; otherwise publish port "
-                                + port));
+                .ifPresent(network -> findings.warning("the announced address is on the bridge network "
+                        + network.name() + ", which other hosts reach only through a route to this host; "
+                        + Endpoints.SEE_ANNOUNCED_PORTS));
         return endpoint;
     }
 
@@ -185,8 +184,7 @@ public final class AnnounceLabels {
                 "port " + port + " is published only on " + onHost.binding().host();
         if (all.reachability().missesInstance(onHost.binding())) {
             throw new IllegalArgumentException(bound + ", but the load balancer connects to "
-                    + String.join(" or ", new TreeSet<>(host.primaryAddresses()))
-                    + "; publish it on all addresses, or use a target that ends with /ip");
+                    + String.join(" or ", new TreeSet<>(host.primaryAddresses())));
         }
         if (all.reachability().mayMissInstance(onHost.binding())) {
             findings.warning(bound

@@ -29,6 +29,8 @@ record Endpoints(
         Map<ContainerPort, Endpoint> published,
         Map<ContainerPort, Endpoint> remote,
         Optional<Attachment> network) {
+    static final String SEE_ANNOUNCED_PORTS = "see docs/etcd-presence-reference.md#announced-ports";
+
     private static final int MOST_PORTS_SHOWN = 10;
 
     /**
@@ -107,7 +109,7 @@ record Endpoints(
         return endpoint instanceof Endpoint.OnHost onHost && reachability.isLocalOnly(onHost.binding())
                 ? Optional.of("port " + port + " is published only on "
                         + onHost.binding().host()
-                        + ", which other hosts cannot reach; if they may connect to it, publish it on all addresses")
+                        + ", which other hosts cannot reach")
                 : Optional.empty();
     }
 
@@ -124,7 +126,7 @@ record Endpoints(
         return endpoint instanceof Endpoint.OnHost onHost && reachability.isLocalOnly(onHost.binding())
                 ? Optional.of("the DNS record of port " + port + " has the address "
                         + onHost.binding().host()
-                        + ", which other hosts cannot reach; if they need it, publish the port on all addresses")
+                        + ", which other hosts cannot reach; " + SEE_ANNOUNCED_PORTS)
                 : Optional.empty();
     }
 
@@ -150,7 +152,7 @@ record Endpoints(
             return "the container exposes no port; add one with --expose";
         }
         return mode.equals(ListedContainer.HOST_NETWORK)
-                ? "the container uses the host's network; expose its port, and run etcd-presence with --network host"
+                ? "the container uses the host's network; see docs/etcd-presence-reference.md#containers-without-published-ports"
                 : "the container has no published port; publish one with -p, or see --network";
     }
 
