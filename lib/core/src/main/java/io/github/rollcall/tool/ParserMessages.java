@@ -62,7 +62,8 @@ final class ParserMessages {
         boolean mayBeCommand = !commands.isEmpty()
                 && (command.parent() == null || command.name().equals(commands.get(0)));
         if (!mayBeCommand || commands.contains(word)) {
-            return "unexpected argument '" + word + "'";
+            boolean isOption = command.findOption("--" + word) != null;
+            return "unexpected argument '" + word + "'" + (isOption ? "; did you mean --" + word + "?" : "");
         }
         List<String> close = error.getSuggestions();
         return "unknown command '" + word + "': expected one of " + String.join(", ", commands)
