@@ -2,7 +2,7 @@ package io.github.rollcall.etcd;
 
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
-import io.github.rollcall.etcd.EtcdEndpoints.Turn;
+import io.github.rollcall.etcd.EtcdEndpoints.Choice;
 import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
@@ -114,8 +114,8 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
 
     /** Creates a call. If it fails, the cause of its status is a {@link CallFailure}. */
     <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-        Turn turn = endpoints.current();
-        EtcdChannel channel = channels.of(turn);
+        Choice choice = endpoints.current();
+        EtcdChannel channel = channels.of(choice);
         return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
@@ -127,10 +127,10 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         if (status.isOk()) {
-                            endpoints.reportServing(turn.url());
+                            endpoints.reportServing(choice.url());
                         }
                         boolean wasSent = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
-                        super.onClose(status.isOk() ? status : failed(turn, channel, wasSent, status), trailers);
+                        super.onClose(status.isOk() ? status : failed(choice, channel, wasSent, status), trailers);
                     }
                 };
                 super.start(outcome, headers);
@@ -144,18 +144,18 @@ final class EtcdCalls implements ClientInterceptor, AutoCloseable {
     }
 
     /** Sends the next call elsewhere if that can help, and returns the status to report. */
-    private Status failed(Turn turn, EtcdChannel channel, boolean wasSent, Status outcome) {
+    private Status failed(Choice choice, EtcdChannel channel, boolean wasSent, Status outcome) {
         Status status = channel.hasTimedOut() && !wasSent
                 ? Status.DEADLINE_EXCEEDED.withDescription("the connection did not open in time")
                 : outcome;
-        URI url = turn.url();
+        URI url = choice.url();
         String reason = wasSent ? EtcdErrors.words(status) : EtcdErrors.wordsOfUnsent(status);
         boolean cannotServe = EtcdErrors.isUnable(reason);
         boolean isUnavailable = status.getCode() == Status.Code.UNAVAILABLE;
         boolean hasTimedOut = status.getCode() == Status.Code.DEADLINE_EXCEEDED || EtcdErrors.isLate(status);
         if (cannotServe || isUnavailable || hasTimedOut) {
             // This comes first, because another call would otherwise connect to the same address again.
-            endpoints.moveOn(turn);
+            endpoints.moveOn(choice);
             // A slow connection, such as one with a long TLS handshake, is kept unless the name has another address.
             if ((isUnavailable && !EtcdErrors.isEtcds(reason)) || endpoints.addressesOf(url) > 1) {
                 channels.retire(url, channel);

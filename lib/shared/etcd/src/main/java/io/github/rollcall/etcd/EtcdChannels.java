@@ -1,6 +1,6 @@
 package io.github.rollcall.etcd;
 
-import io.github.rollcall.etcd.EtcdEndpoints.Turn;
+import io.github.rollcall.etcd.EtcdEndpoints.Choice;
 import io.github.rollcall.tool.DaemonThreads;
 import io.github.rollcall.tool.internal.KeyExchange;
 import io.grpc.ManagedChannel;
@@ -68,9 +68,9 @@ final class EtcdChannels implements AutoCloseable {
     }
 
     /** Returns the connection to an endpoint, and creates it if there is no usable one. */
-    EtcdChannel of(Turn turn) {
-        EtcdChannel channel =
-                channels.compute(turn.url(), (url, known) -> known == null || known.hasTimedOut() ? open(turn) : known);
+    EtcdChannel of(Choice choice) {
+        EtcdChannel channel = channels.compute(
+                choice.url(), (url, known) -> known == null || known.hasTimedOut() ? open(choice) : known);
         if (closed) {
             channel.shutdownNow();
         }
@@ -96,16 +96,16 @@ final class EtcdChannels implements AutoCloseable {
         eventLoop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(100);
     }
 
-    private EtcdChannel open(Turn turn) {
+    private EtcdChannel open(Choice choice) {
         Duration limit = Collections.max(List.of(settings.openingLimit(), settings.timeout()));
-        return new EtcdChannel(build(turn), eventLoop, limit);
+        return new EtcdChannel(build(choice), eventLoop, limit);
     }
 
-    private ManagedChannel build(Turn turn) {
-        URI url = turn.url();
+    private ManagedChannel build(Choice choice) {
+        URI url = choice.url();
         // With several endpoints, a dead host leaves half of a call's time for the next endpoint.
         Duration connectTimeout = settings.timeout().dividedBy(endpoints.hasSeveral() ? 2 : 1);
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoints.resolve(turn))
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoints.resolve(choice))
                 .channelType(NioSocketChannel.class, InetSocketAddress.class)
                 .eventLoopGroup(eventLoop)
                 .executor(settings.threads())

@@ -24,10 +24,10 @@ final class EtcdEndpoints {
      *
      * @param number how often the calls had moved on before this choice
      */
-    record Turn(int number, URI url) {}
+    record Choice(int number, URI url) {}
 
     private final List<URI> urls;
-    private final AtomicInteger turns = new AtomicInteger();
+    private final AtomicInteger choices = new AtomicInteger();
 
     /** The number of addresses that each endpoint's name had at its last lookup. */
     private final Map<URI, Integer> addressCounts = new ConcurrentHashMap<>();
@@ -39,24 +39,24 @@ final class EtcdEndpoints {
         this.urls = urls;
     }
 
-    Turn current() {
-        int number = turns.get();
-        return new Turn(number, urls.get(number % urls.size()));
+    Choice current() {
+        int number = choices.get();
+        return new Choice(number, urls.get(number % urls.size()));
     }
 
-    /** Sends later calls to the next endpoint. Several calls that fail in the same turn move on only once. */
-    void moveOn(Turn failed) {
-        turns.compareAndSet(failed.number(), failed.number() + 1);
+    /** Sends later calls to the next endpoint. Several calls that fail with the same choice move on only once. */
+    void moveOn(Choice failed) {
+        choices.compareAndSet(failed.number(), failed.number() + 1);
     }
 
     /** Looks up the address for a new connection. The result is not kept, because the name of a cluster can move. */
-    InetSocketAddress resolve(Turn turn) {
-        URI url = turn.url();
+    InetSocketAddress resolve(Choice choice) {
+        URI url = choice.url();
         String host = url.getHost().replaceAll("[\\[\\]]", "");
         try {
             InetAddress[] found = InetAddress.getAllByName(host);
             addressCounts.put(url, found.length);
-            return new InetSocketAddress(found[turn.number() / urls.size() % found.length], url.getPort());
+            return new InetSocketAddress(found[choice.number() / urls.size() % found.length], url.getPort());
         } catch (UnknownHostException e) {
             // The call reports the unknown host when it connects.
             return InetSocketAddress.createUnresolved(host, url.getPort());
