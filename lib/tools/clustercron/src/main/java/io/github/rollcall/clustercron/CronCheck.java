@@ -98,7 +98,7 @@ public final class CronCheck {
         return Finding.warning(
                 "a new instance can become the master before it has its crontab or timer, and then no node runs the job",
                 cron.slot == null
-                        ? "with --slot and --grace, another node runs the job in that case; see docs/clustercron.md"
+                        ? "with --slot and --grace, another node runs the job in that case; see docs/clustercron.md#clustercron"
                         : "add --grace, so that another node runs the job in that case");
     }
 

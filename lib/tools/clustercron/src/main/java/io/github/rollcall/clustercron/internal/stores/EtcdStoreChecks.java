@@ -35,8 +35,7 @@ public final class EtcdStoreChecks {
             if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
-            Finding denied = Finding.failed(
-                    e.exit(), e.problem(), "etcdctl role grant-permission ROLE --prefix=true readwrite /clustercron/");
+            Finding denied = Finding.failed(e.exit(), e.problem(), EtcdChecks.RIGHTS);
             if (plan.slot().isPresent() && !plan.isExclusive()) {
                 list.report(PAUSE, denied.orWarning("the job runs, but ignores a pause and records no history"));
                 return;

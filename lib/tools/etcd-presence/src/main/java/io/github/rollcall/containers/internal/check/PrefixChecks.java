@@ -25,7 +25,7 @@ public final class PrefixChecks {
 
     /** Adds the rows for reading and writing below a prefix. The read is of one key, because a prefix can hold a whole fleet's keys. */
     public static void access(Checklist list, Fact<EtcdConnection> etcd, String prefix) {
-        list.add("etcd read " + prefix, etcd, connection -> read(connection, prefix, grant(prefix)));
+        list.add("etcd read " + prefix, etcd, connection -> read(connection, prefix, EtcdChecks.RIGHTS));
         EtcdChecks.writeUnobserved(list, etcd, prefix);
     }
 
@@ -76,7 +76,7 @@ public final class PrefixChecks {
                         connection,
                         AnnouncementJournal.ROOT + known.instanceId().orElseThrow() + "/"));
         list.group("etcd journal", inputs, (rows, known) -> {
-            Finding read = read(known.etcd(), known.prefix(), grant(known.prefix()));
+            Finding read = read(known.etcd(), known.prefix(), EtcdChecks.RIGHTS);
             rows.report(
                     "etcd read " + known.prefix(),
                     read.orWarning("after a crash, the keys of stopped containers stay until they expire"));
@@ -111,10 +111,6 @@ public final class PrefixChecks {
                     .sorted()
                     .forEach(prefix -> access(rows, etcd, prefix));
         });
-    }
-
-    private static String grant(String prefix) {
-        return "etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix;
     }
 
     /** Tests a read. The remedy applies to a denial. */

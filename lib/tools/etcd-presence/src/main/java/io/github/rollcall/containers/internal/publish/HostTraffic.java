@@ -149,7 +149,7 @@ public final class HostTraffic implements Participant, KeyRoute.Keys {
     @Override
     public void noticed(Presence.Absent notice) {
         if (wasPublished) {
-            lifecycle.warnIfLate(settings.linger(), "reduce --linger");
+            lifecycle.warnIfLate(settings.linger(), "see docs/lifecycle.md#choosing-the-timeouts");
         }
     }
 

@@ -124,7 +124,7 @@ public final class AnnounceDaemon implements Participant, KeyRoute.Keys {
         // A unit of Type=notify must finish starting, for example in a warm pool.
         monitoring.ready(notice.describe());
         if (wasPublished) {
-            lifecycle.warnIfLate(waits.linger(), "reduce --linger");
+            lifecycle.warnIfLate(waits.linger(), "see docs/lifecycle.md#choosing-the-timeouts");
         } else {
             log.info("not announcing", "reason", notice.reason());
         }
