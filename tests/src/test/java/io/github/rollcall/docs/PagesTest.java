@@ -22,7 +22,11 @@ class PagesTest {
     @Test
     void everyRelativeLinkLeadsToAFileAndAHeading() throws IOException {
         List<String> broken = new ArrayList<>();
-        for (Path page : pages()) {
+        List<Path> pages = new ArrayList<>(pages());
+        filesBelow("examples").stream()
+                .filter(file -> file.endsWith("README.md"))
+                .forEach(pages::add);
+        for (Path page : pages) {
             for (MatchResult link :
                     LINK.matcher(Files.readString(page)).results().toList()) {
                 String target = link.group(1);

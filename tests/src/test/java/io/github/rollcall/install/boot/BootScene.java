@@ -154,6 +154,11 @@ abstract class BootScene {
 
     /** Creates an Auto Scaling group of one instance in the guests' subnet, and returns the instance's ID. */
     String instanceInGroup() {
+        return instancesInGroup(1).get(0);
+    }
+
+    /** Like {@link #instanceInGroup}, but with several instances. */
+    List<String> instancesInGroup(int size) {
         String name = Moto.name("etcd");
         String network = moto.ec2.createVpc(r -> r.cidrBlock(Vpc.SUBNET)).vpc().vpcId();
         // The lower half of the subnet has the address of the exposed servers.
@@ -165,13 +170,13 @@ abstract class BootScene {
                 r -> r.launchConfigurationName(name).imageId("ami-12c6146b").instanceType("t3.micro"));
         moto.scaling.createAutoScalingGroup(r -> r.autoScalingGroupName(name)
                 .launchConfigurationName(name)
-                .minSize(1)
-                .maxSize(1)
+                .minSize(size)
+                .maxSize(size)
                 .vpcZoneIdentifier(subnet));
         Map.of("join", "LAUNCHING", "leave", "TERMINATING")
                 .forEach((hook, transition) -> moto.scaling.putLifecycleHook(r -> r.autoScalingGroupName(name)
                         .lifecycleHookName(hook)
                         .lifecycleTransition("autoscaling:EC2_INSTANCE_" + transition)));
-        return moto.group(name).get(0);
+        return moto.group(name);
     }
 }

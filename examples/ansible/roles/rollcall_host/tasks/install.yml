@@ -1,0 +1,79 @@
+---
+# The installer rewrites unchanged files, which would cause restarts. It therefore runs only for these tools.
+- name: Find the tools that have another version or lack a unit
+  ansible.builtin.shell: >-
+    [ /usr/local/bin/{{ rollcall_host_tool }} -ef /opt/{{ rollcall_host_tool }}-{{ rollcall_host_version }}/bin/{{ rollcall_host_tool }} ]
+    {% if item in rollcall_host_names %}&& [ -e /etc/systemd/system/{{ item | regex_replace('(@).*|[.]service$', '\1') }}.service ]{% endif %}
+    || echo {{ rollcall_host_tool }}
+  loop: "{{ rollcall_host_names + rollcall_host_tools }}"
+  register: rollcall_host_missing
+  check_mode: false
+  changed_when: rollcall_host_missing.stdout | length > 0
+
+- name: Create a folder that only root can read
+  ansible.builtin.tempfile:
+    state: directory
+  register: rollcall_host_folder
+  changed_when: false
+
+- name: Save the commands, units and settings
+  ansible.builtin.script:
+    cmd: snapshot.sh save {{ rollcall_host_folder.path | quote }}
+    # Ansible's remote folder can be mounted noexec.
+    executable: /bin/sh
+  when: not ansible_check_mode
+  changed_when: false
+
+- name: Change the files, or restore them after an error
+  vars:
+    rollcall_host_new_tools: "{{ rollcall_host_missing.results | map(attribute='stdout') | select | unique | list }}"
+  block:
+    - name: Download and verify the installer
+      ansible.builtin.get_url:
+        url: "{{ rollcall_host_installer }}"
+        checksum: "{{ rollcall_host_checksum }}"
+        dest: "{{ rollcall_host_folder.path }}/install.sh"
+        mode: "0600"
+      when: rollcall_host_new_tools | length > 0 and not ansible_check_mode
+
+    - name: Run the installer
+      ansible.builtin.command:
+        argv: "{{ ['sh', rollcall_host_folder.path ~ '/install.sh', '--url', rollcall_host_url] + rollcall_host_new_tools }}"
+      when: rollcall_host_new_tools | length > 0 and not ansible_check_mode
+      changed_when: true
+
+    # The loop is over the names, because Ansible logs each item, and the settings can have a password.
+    - name: Write the settings
+      ansible.builtin.copy:
+        content: "{{ rollcall_host_settings[item] }}"
+        dest: "{{ rollcall_host_file }}"
+        mode: "0600"
+      loop: "{{ rollcall_host_settings | list }}"
+
+    # A unit with a usage error stays down after a restart. Any other result may be temporary, and does not stop the play.
+    # A usage error needs no response from AWS or etcd, so the play does not wait for a slow check.
+    - name: Check the units for usage errors
+      ansible.builtin.command: timeout 30 /usr/local/bin/{{ rollcall_host_tool }} --check-unit {{ item }}
+      loop: "{{ rollcall_host_names if rollcall_host_start | bool and not ansible_check_mode else [] }}"
+      register: rollcall_host_check
+      changed_when: false
+      failed_when: rollcall_host_check.rc == 64
+  rescue:
+    - name: Restore the saved files
+      ansible.builtin.script:
+        cmd: snapshot.sh restore {{ rollcall_host_folder.path | quote }}
+        executable: /bin/sh
+      when: not ansible_check_mode
+
+    - name: Stop before any restart
+      ansible.builtin.fail:
+        msg: >-
+          The role has undone this run's changes to the commands, units and settings, and has restarted no unit.
+          The failed task above has the cause. If a wrong setting was on the host before this run, it is still there.
+  always:
+    - name: Delete the folder
+      ansible.builtin.file:
+        path: "{{ rollcall_host_folder.path }}"
+        state: absent
+      when: not ansible_check_mode
+      changed_when: false

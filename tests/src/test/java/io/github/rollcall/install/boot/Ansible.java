@@ -1,0 +1,42 @@
+package io.github.rollcall.install.boot;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRunner;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A version of Ansible that {@code tests/servers} has fetched. */
+enum Ansible {
+    /** Debian's version, which is 2.14 on Debian 12. */
+    DEBIAN("ansible", Servers.unpacked("ansible-core-whole").resolve("usr")),
+    /** The version that ansible-lint from conda-forge uses, which is 2.20 or later. */
+    NEWEST("ansible-lint", Servers.cache().resolve("conda/ansible-lint"));
+
+    private final String download;
+    private final String prefix;
+
+    Ansible(String download, Path prefix) {
+        this.download = download;
+        this.prefix = prefix.toString();
+    }
+
+    /** Skips the test if this version is missing. */
+    void assumeFetched() {
+        assumeTrue(Files.exists(Path.of(prefix, "bin/ansible-playbook")), "no Ansible: run tests/servers " + download);
+    }
+
+    /** Returns one of Ansible's commands, which keeps its own files in {@code home}. */
+    ToolRunner command(String name, Path home) {
+        String program = prefix + "/bin/" + name;
+        ToolRunner command = this == DEBIAN
+                ? ToolRunner.command("/usr/bin/python3", program)
+                        .env("PYTHONPATH", prefix + "/lib/python3/dist-packages")
+                : ToolRunner.command(program).env("PATH", prefix + "/bin:" + System.getenv("PATH"));
+        return command.env("HOME", home.toString())
+                .env("ANSIBLE_HOME", home.resolve(".ansible").toString())
+                .env("LC_ALL", "C.UTF-8")
+                .env("ANSIBLE_NOCOLOR", "1");
+    }
+}
