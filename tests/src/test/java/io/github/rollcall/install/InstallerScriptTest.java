@@ -99,8 +99,7 @@ class InstallerScriptTest {
         Run run = run(installer("--package etcd"), exit);
 
         assertThat(run.err().contains("needs etcd 3.4 or later")).isEqualTo(exit != 0);
-        assertThat(run.err().contains("if this host has etcd data, first take a snapshot"))
-                .isEqualTo(exit != 0);
+        assertThat(run.err().contains("#etcd-is-too-old")).isEqualTo(exit != 0);
     }
 
     @ParameterizedTest

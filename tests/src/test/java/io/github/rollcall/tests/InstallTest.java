@@ -438,8 +438,7 @@ class InstallTest {
         Path foreign = Files.writeString(Files.createDirectories(bin(folder)).resolve("one"), "#!/bin/sh\n");
         Path page = Files.writeString(
                 Files.createDirectories(folder.resolve("share/man/man1")).resolve("one.1"), "its page");
-        assertThat(installSmall("one").err())
-                .containsSubsequence("--to under another prefix", "if Rollcall should replace");
+        assertThat(installSmall("one").err()).contains("#another-program-has-the-tools-name");
 
         ToolRun run = install("one", "--from", small.toString(), "--to", folder + "/other/bin");
 
@@ -449,7 +448,7 @@ class InstallTest {
     }
 
     @Test
-    void theRemedyKeepsTheUnitsOfAProgramThatIsStillNeeded() throws IOException {
+    void aRefusedInstallationWritesNoUnits() throws IOException {
         String root = ToolRunner.root().toString();
         Files.writeString(Files.createDirectories(bin(folder)).resolve("lbmanager"), "#!/bin/sh\n");
 
@@ -457,7 +456,8 @@ class InstallTest {
                 "lbmanager", "--from", root, "--to", bin(folder) + "", "--systemd", "--unit-dir", units(folder) + "");
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
-        assertThat(run.err()).containsSubsequence("--to under another prefix", "omit --systemd");
+        assertThat(run.err()).contains("#another-program-has-the-tools-name");
+        assertThat(units(folder).resolve("lbmanager.service")).doesNotExist();
     }
 
     @Test

@@ -198,9 +198,7 @@ public final class Installer {
             throw new RollcallException(
                     ExitCode.CONFIG,
                     command
-                            + " exists and was not installed by Rollcall; choose a --to under another prefix, such as /opt/rollcall/bin, "
-                            + (systemd == null ? "" : "and omit --systemd if that program has units, ")
-                            + "or move that program if Rollcall should replace it");
+                            + " exists and was not installed by Rollcall, so it was not replaced; see docs/install-reference.md#another-program-has-the-tools-name");
         }
         return lib.resolve(versions(tool)).resolve("0");
     }

@@ -101,9 +101,7 @@ public final class Publisher {
             Path page = folder.resolve("index.html");
             if (Files.exists(page) && !Files.readString(page).contains(ToolSource.CATALOG)) {
                 throw new RollcallException(
-                        ExitCode.CONFIG,
-                        page
-                                + " exists and was not written by publish; choose another --to, or move that page if nobody needs it");
+                        ExitCode.CONFIG, page + " exists and was not written by publish; choose another --to");
             }
             PublishedFiles publication = new PublishedFiles(checkout, repository, folder, base);
             // The slow steps come first, so that a failure does not leave new scripts beside an old library.

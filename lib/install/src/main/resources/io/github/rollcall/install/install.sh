@@ -72,7 +72,7 @@ link_shared() {
 install_tool() {
   home=/opt/$1-$version staging=/opt/.$1.new link=/usr/local/bin/$1 digest=$(digest_of "$1")
   [ ! -e "$link" ] || grep -q 'Rollcall command' "$link" ||
-    fail 78 "$link exists and was not installed by Rollcall; if Rollcall should replace that program, move it, and run the installer again"
+    fail 78 "$link exists and was not installed by Rollcall, so it was not replaced; see docs/install-reference.md#another-program-has-the-tools-name"
   if [ "$(cat "$home/.sha256" 2>/dev/null)" != "$digest" ]; then
     rm -rf "$staging"
     mkdir -p "$staging"
@@ -151,7 +151,7 @@ install_etcd() {
   fi
   found=$(ETCD_UNSUPPORTED_ARCH=arm64 etcd --version) || fail 78 'etcd is installed but does not start'
   case $found in *'etcd Version: 2.'* | *'etcd Version: 3.'[0-3].*)
-    fail 78 'Rollcall needs etcd 3.4 or later: use Debian 12, Ubuntu 24.04 or Amazon Linux 2023, or put a newer etcd in /usr/local/bin; if this host has etcd data, first take a snapshot, and upgrade etcd one minor version at a time' ;;
+    fail 78 'Rollcall needs etcd 3.4 or later, and this host has an older version; see docs/install-reference.md#etcd-is-too-old' ;;
   esac
   id etcd >/dev/null 2>&1 || useradd --system --home-dir /var/lib/etcd etcd
   systemctl unmask etcd.service
@@ -190,7 +190,7 @@ tool_of() {
 }
 
 # Succeeds if a restart would leave a unit of Rollcall down, and then prints the mistake. Any other result of the check may be
-# temporary. The Ansible role has the same rule.
+# temporary. The deprecated Ansible role has the same rule.
 has_usage_error() (
   service=$(systemctl show --value -p Id "$1")
   checker=/usr/local/bin/$(tool_of "$service") && grep -qs 'Rollcall command' "$checker" || exit
