@@ -1,4 +1,16 @@
 ---
+# Deprecated: use hosts.yml and the role rollcall_host. roles/rollcall/README.md has this role's faults and the steps to switch.
+#
+# If a play uses the role for two tools, set the same rollcall_ variables in each use. On Ansible 2.14, a variable that one use
+# omits gets the other use's value. Set rollcall_options_file to the file that the unit reads:
+#   elb-presence@SERVICE        elb-presence-SERVICE
+#   server-with-presence        server-with-presence
+#   lbmanager                   lbmanager
+#   lbmanager-announce@SERVICE  lbmanager-announce-SERVICE
+#   etcd-presence               etcd-presence
+#   etcd-in-group, etcd-watch   etcd-in-group
+#   clustercron@JOB.timer       clustercron-JOB
+#
 # elb-presence on the hosts of a group, from a published bundle:
 #   ansible-playbook -i inventory examples/ansible/site.yml -e rollcall_url=https://rollcall.example.com -e rollcall_version=VERSION
 # It reaches only running hosts. For new instances, see docs/install.md#changing-a-setting

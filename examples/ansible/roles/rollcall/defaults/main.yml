@@ -1,4 +1,5 @@
 ---
+# Deprecated: use the role rollcall_host. README.md has this role's faults and the steps to switch.
 # The address of the publication. You must also set rollcall_version, which has no default.
 rollcall_url: https://rollcall.example.com
 # To install from a release, set this to https://github.com/OWNER/REPO/releases/download/vVERSION instead.

@@ -1,4 +1,5 @@
 ---
+# Deprecated: use the role rollcall_host. README.md has this role's faults and the steps to switch.
 - name: Fetch the bundle, and check its checksum
   ansible.builtin.get_url:
     url: "{{ rollcall_bundles_url }}/{{ rollcall_tool }}-{{ rollcall_version }}-linux-{{ rollcall_arch }}.tar.gz"
