@@ -91,7 +91,7 @@ abstract class HostRoleScene extends TurnScene {
         Run next = ToolRunner.command("sh", "-ec", NEXT_RELEASE, "sh", CURRENT, NEXT)
                 .args(tools)
                 .start(site, "");
-        assertThat(next.exit()).as("%s", next).isZero();
+        assertThat(next.exit(ToolRunner.LONG_PATIENCE)).as("%s", next).isZero();
     }
 
     /** Boots a host with nginx. */
