@@ -235,7 +235,7 @@ class UnitRemediesBootTest extends WebScene {
         Run run = guest.run("sh /install.sh clustercron");
 
         assertThat(run.exit()).as("%s", run).isEqualTo(78);
-        assertThat(run.err()).contains("if Rollcall should replace that program, move it");
+        assertThat(run.err()).contains("#another-program-has-the-tools-name");
         assertThat(guest.sh("clustercron")).isEqualTo("own\n");
     }
 
