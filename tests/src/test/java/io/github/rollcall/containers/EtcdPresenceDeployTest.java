@@ -395,11 +395,14 @@ class EtcdPresenceDeployTest extends EtcdPresenceScene {
         // Docker 20.10 ignores the MAC address in the form that the newest Compose sends.
         boolean hasMac = daemon.docker("inspect", "shop-api-3").contains("02:42:ac:11:00:77");
         assertThat(hasMac || !ComposeProject.isOfDebian13()).isTrue();
-        assertThat(exits(0, deploying("--no-target", "--linger=0s")).contains("will have the MAC address"))
+        assertThat(exits(0, deploying("--no-target", "--linger=0s")).contains("gives the MAC address"))
                 .isEqualTo(hasMac);
         shop.overrideFile(file.formatted(mac));
         assertThat(checked().exit()).isEqualTo(hasMac ? 78 : 0);
-        assertThat(exits(78, deploying("--replicas=2"))).contains("cannot share the MAC address 02:42:ac:11:00:77");
+        assertThat(checked("--replicas=2").row("addresses").result()).isEqualTo(hasMac ? "failed" : "warning");
+        if (hasMac) {
+            assertThat(exits(78, deploying())).contains("cannot share the MAC address 02:42:ac:11:00:77");
+        }
     }
 
     @Test

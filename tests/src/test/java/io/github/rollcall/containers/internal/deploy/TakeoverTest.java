@@ -85,7 +85,7 @@ class TakeoverTest {
             /a /a/d/c.yaml /a/up | /a/d /a/d/c.yaml /a/d/up |                     | refusal: from /a/up to /a/d/up
             /a /b/c.yaml /a/up   | /b /b/c.yaml /b/up       |                     | refusal: --project-directory
             /a/b /a/c.yaml /a/up | /c/d /c/d/c.yaml /c/up   |                     | refusal: from /a/up to /c/up
-            /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /mnt    |                     | warning: from /a to /a/d
+            /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /mnt    |                     | warning: changes from /srv to /mnt
             /a /a/d/c.yaml /a/up | /a/d /a/d/c.yaml /mnt/up |                     | warning: from /a to /a/d
             /a /a/d/c.yaml /srv  | /a/d /a/d/c.yaml /srv    |                     | warning: from /a to /a/d, so Compose looks there for .env
             /a /a/d/c.yaml /a/up | /b /b/d/c.yaml /b/up     | --project-directory |
@@ -151,12 +151,12 @@ class TakeoverTest {
             fixed   | 2 | true  | 'networks': {'a': null}                                   | warning: no new replica has the address 10.0.2.5
             dynamic | 2 | true  | 'networks': {'a': null}                                   |
             dynamic | 1 | true  | 'networks': {'a': {'mac_address': 'MAC'}}                 | refusal: share the MAC address 02:42:0a:00:02:05
-            dynamic | 1 | false | 'networks': {'a': {'mac_address': 'MAC'}}                 | warning: will have the MAC address
+            dynamic | 1 | false | 'networks': {'a': {'mac_address': 'MAC'}}                 | warning: gives the MAC address
             stopped | 1 | true  | 'networks': {'a': {'mac_address': 'MAC'}}                 |
             dynamic | 1 | true  | 'mac_address': 'MAC', 'networks': {'a': null, 'b': null}  | refusal: MAC address
             dynamic | 1 | true  | 'mac_address': 'MAC', 'networks': {'a': null, 'b': {'priority': 1}} |
             dynamic | 1 | true  | 'mac_address': 'MAC', 'networks': {'a': {'mac_address': '02:00:00:00:00:01'}} |
-            dynamic | 2 | true  | 'mac_address': 'MAC', 'network_mode': 'bridge'            | refusal: on the network bridge
+            dynamic | 2 | true  | 'mac_address': 'MAC', 'network_mode': 'bridge'            | warning: on the network bridge
             """)
     void addresses(String kind, int count, boolean hasTarget, String settings, String expected) {
         InspectedReplica old = new InspectedReplica()

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,7 +36,7 @@ import org.jspecify.annotations.NullMarked;
  * PortBindings: fixed port, kept          refusal, because two replicas cannot share it
  * PortBindings: fixed port, lost          refusal if the release announces the whole host; otherwise a warning
  * Fixed IP address, kept                  refusal if two running replicas would have it
- * Fixed MAC address, kept                 the same; only a warning if the release names no target
+ * Fixed MAC address, kept                 refusal if an old replica has it and the release names a target; otherwise a warning
  * Fixed IP address, lost                  warning
  * </pre>
  *
@@ -141,10 +142,14 @@ record Takeover(
         if (!moved.isEmpty()) {
             return moved.stream();
         }
+        String changes = changed(replica.mounts().binds(), next)
+                .map(bind -> "; the source of " + bind.getKey() + " changes from " + bind.getValue() + " to "
+                        + next.get(bind.getKey()))
+                .collect(Collectors.joining());
         return Stream.of(warning(
                 "files",
                 "the project folder changes from " + folder + " to "
-                        + release().origin().folder() + ", so Compose looks there for .env",
+                        + release().origin().folder() + ", so Compose looks there for .env" + changes,
                 "if the service needs the old folder, name it with --project-directory, and deploy again"));
     }
 
@@ -178,18 +183,24 @@ record Takeover(
                                 "ports", problem, "if a client or a proxy needs that port number, keep the port")));
     }
 
-    /** Docker starts no second container with the same IP address. A shared MAC address misdirects the packets of both. */
+    /**
+     * Docker starts no second container with the same IP address. A shared MAC address misdirects the packets of both. Some versions of
+     * Compose and Docker ignore a MAC address, so only an old replica that has it proves that it applies.
+     */
     private Stream<Objection> sharedAddresses() {
         return fixedAddresses.stream()
-                .filter(address -> created.size() > 1
-                        || old.stream()
-                                .anyMatch(one -> one.addresses().current().contains(address)))
-                .map(address -> address.isMac() && release().members().isEmpty()
+                .filter(address -> created.size() > 1 || isInUse(address))
+                .map(address -> address.isMac() && (release().members().isEmpty() || !isInUse(address))
                         ? warning(
                                 "addresses",
-                                "two replicas will have " + address.describe() + ", so their connections can fail",
-                                "")
+                                "the release gives " + address.describe()
+                                        + " to two replicas, so their connections can fail",
+                                SEE_MANUAL)
                         : refusal("addresses", "two replicas cannot share " + address.describe(), SEE_MANUAL));
+    }
+
+    private boolean isInUse(NetworkAddress address) {
+        return old.stream().anyMatch(one -> one.addresses().current().contains(address));
     }
 
     private Stream<Objection> lostAddresses() {
