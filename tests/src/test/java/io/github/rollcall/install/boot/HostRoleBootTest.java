@@ -300,7 +300,7 @@ class HostRoleBootTest extends HostRoleScene {
         host.sh(
                 "tar -cC /busybox . | docker import - busybox; docker run -d --name shop -p 8080:80 busybox busybox sleep 3600");
         String play = play(
-                unit("etcd-presence", ETCD + "\nPRESENCE=--all --root /shop --ttl 5m --host-ip " + host.address()));
+                unit("etcd-presence", ETCD + "\nPRESENCE=--all --root /shop --ttl 2m --host-ip " + host.address()));
         succeeds(play);
         String key = etcd.all("/shop").keySet().iterator().next();
         long created = createRevision(etcd, key);
