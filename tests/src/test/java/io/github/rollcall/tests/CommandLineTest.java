@@ -44,7 +44,7 @@ class CommandLineTest {
             elb-presence --elb a --dry-run=maybe                | --dry-run is 'maybe': expected no value
             elb-presence --elb a --aws-retries 99999999999      | out of range
             etcd-presence web                                   | unexpected argument 'web'
-            etcd-aws-cluster backup                             | unexpected argument 'backup'; did you mean --backup?
+            etcd-aws-cluster backup                             | unexpected argument 'backup' (did you mean --backup?)
             etcd-aws-cluster --leave --verify-backup latest     | --leave and --verify-backup cannot be used together
             clustercron                                         | missing elb
             clustercron glb web                                 | 'glb': expected one of elb, alb, nlb, asg

@@ -63,7 +63,7 @@ final class ParserMessages {
                 && (command.parent() == null || command.name().equals(commands.get(0)));
         if (!mayBeCommand || commands.contains(word)) {
             boolean isOption = command.findOption("--" + word) != null;
-            return "unexpected argument '" + word + "'" + (isOption ? "; did you mean --" + word + "?" : "");
+            return "unexpected argument '" + word + "'" + (isOption ? " (did you mean --" + word + "?)" : "");
         }
         List<String> close = error.getSuggestions();
         return "unknown command '" + word + "': expected one of " + String.join(", ", commands)
