@@ -301,7 +301,7 @@ public final class MembershipSearch {
             throw RollcallException.withRemedy(
                     ExitCode.CONFIG,
                     "target groups in several VPCs have this address",
-                    "name the right ones with --target-group",
+                    "check which of these VPCs the instance is in",
                     null);
         } else if (groupFailures.isEmpty()) {
             inUnknownVpc.forEach(match -> report(match, found));

@@ -135,7 +135,7 @@ record Deregistration(
     }
 
     String remedy() {
-        return "to bring it back, run rc.putBack(\"" + owner.id + "\") in the shell";
+        return "when it can serve, run rc.putBack(\"" + owner.id + "\") in the shell";
     }
 
     @Override

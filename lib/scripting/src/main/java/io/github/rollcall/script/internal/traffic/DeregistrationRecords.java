@@ -218,7 +218,7 @@ final class DeregistrationRecords {
             return record.remedy();
         }
         Integer port = record.member().port();
-        return "to bring it back, run rc.putBack(List.of(Registration.of(\"%s\", \"%s\"%s)), Duration.ofMinutes(10)) in the shell"
+        return "when it can serve, run rc.putBack(List.of(Registration.of(\"%s\", \"%s\"%s)), Duration.ofMinutes(10)) in the shell"
                 .formatted(record.balancer(), record.member().id(), port == null ? "" : ", " + port);
     }
 
