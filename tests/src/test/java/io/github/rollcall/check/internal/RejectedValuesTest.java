@@ -24,6 +24,7 @@ class RejectedValuesTest {
             MemoryMax=1G ; x > Invalid memory limit '1G ; x', ignoring: Invalid argument > ``
             Nice= > Failed to parse nice priority '', ignoring: Invalid argument > ``
             Foo=bar > Unknown key 'Foo' in section [Service], ignoring. > ``
+            Nice=7 > Unknown key 'Foo' in section [Service], ignoring. > Nice=7
             MemoryLimit=1G > Unit uses MemoryLimit=; please use MemoryMax= instead. > MemoryLimit=1G
             ReadWritePaths=/a/x # x /b > path is not absolute, ignoring: #|path is not absolute, ignoring: x > ReadWritePaths=/a/x /b
             ReadWritePaths=x y > path is not absolute, ignoring: x|path is not absolute, ignoring: y > ``
@@ -41,6 +42,20 @@ class RejectedValuesTest {
                 new RejectedValues(UnitFile.parse("app.service", "# " + FILE + "\n[Service]\n" + line), log).accepted();
 
         assertThat(UnitCopy.properties(unit, Map.of())).isEqualTo(property.isEmpty() ? List.of() : List.of(property));
+    }
+
+    @Test
+    void aDropInThatStartsWithItsOwnPathKeepsItsLineNumbers() {
+        String dropIn = "/etc/systemd/system/app.service.d/own.conf";
+        UnitFile unit = UnitFile.parse(
+                "app.service", "# %s\n\n# %2$s\n# %2$s\n[Service]\nFoo=0\nNice=1\n".formatted(FILE, dropIn));
+
+        RejectedValues rejected =
+                new RejectedValues(unit, dropIn + ":3: Unknown key 'Foo' in section [Service], ignoring.");
+
+        assertThat(rejected.accepted().settings())
+                .extracting(UnitFile.Setting::key)
+                .containsExactly("Nice");
     }
 
     @Test

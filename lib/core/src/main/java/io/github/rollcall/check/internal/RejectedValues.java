@@ -47,8 +47,8 @@ record RejectedValues(UnitFile unit, String log) {
                 .toList();
         String value = setting.value();
         for (String reason : reasons) {
-            if (reason.startsWith("Unknown key")
-                    || reason.replaceAll("\\s+", " ").contains(whole)) {
+            boolean isAboutKey = reason.startsWith("Unknown key") && reason.contains("'" + setting.key() + "'");
+            if (isAboutKey || reason.replaceAll("\\s+", " ").contains(whole)) {
                 return Optional.empty();
             }
             String word = reason.replaceFirst(".*?, ignoring:? ?", "");

@@ -59,7 +59,8 @@ record UnitFile(String name, List<Setting> all) {
         for (String raw : (text + "\n\n").lines().map(String::strip).toList()) {
             number++;
             Matcher dropIn = DROP_IN.matcher(raw);
-            boolean isNextFile = dropIn.matches();
+            // A drop-in can also have its own path as a comment.
+            boolean isNextFile = dropIn.matches() && !dropIn.group(1).equals(file);
             if (!isNextFile && (raw.startsWith("#") || raw.startsWith(";"))) {
                 continue;
             }
