@@ -48,8 +48,8 @@
   when: rollcall_host_start | bool and rollcall_host_names | length > 0 and not ansible_check_mode
   any_errors_fatal: true
   vars:
-    rollcall_host_down: "{{ rollcall_host_states.results | selectattr('stdout', 'search', 'down') | map(attribute='item') | list }}"
-    rollcall_host_outdated: "{{ rollcall_host_states.results | selectattr('stdout', 'search', 'outdated') | map(attribute='item') | list }}"
+    rollcall_host_down: "{{ rollcall_host_states.results | selectattr('stdout', 'search', '(?m)^down') | map(attribute='item') | list }}"
+    rollcall_host_outdated: "{{ rollcall_host_states.results | selectattr('stdout', 'search', '(?m)^outdated') | map(attribute='item') | list }}"
   block:
     # The first members of an etcd cluster wait for each other, so this task waits for no unit.
     - name: Start the units that are down
