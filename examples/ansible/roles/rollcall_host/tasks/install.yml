@@ -42,6 +42,11 @@
       when: rollcall_host_new_tools | length > 0 and not ansible_check_mode
       changed_when: true
 
+    - name: Require that the installer has installed rollcall_host_version
+      ansible.builtin.command: test /usr/local/bin/{{ item }} -ef /opt/{{ item }}-{{ rollcall_host_version }}/bin/{{ item }}
+      loop: "{{ rollcall_host_new_tools }}"
+      changed_when: false
+
     # The loop is over the names, because Ansible logs each item, and the settings can have a password.
     - name: Write the settings
       ansible.builtin.copy:

@@ -119,6 +119,14 @@ class HostRoleBootTest extends HostRoleScene {
                 "did not match",
                 "--extra-vars=rollcall_host_version=" + NEXT + " rollcall_host_checksum=sha256:" + "0".repeat(64));
 
+        // A pinned installer keeps installing its own version.
+        String pinned = url + "/v" + CURRENT;
+        assertUndone(
+                play(units),
+                "Require that the installer has installed",
+                "--extra-vars=rollcall_host_version=" + NEXT + " rollcall_host_url=" + pinned
+                        + " rollcall_host_installer=" + pinned + "/install-" + CURRENT + ".sh");
+
         // The installer has replaced two tools when it reaches this bundle.
         Path bundle;
         try (Stream<Path> files = Files.list(site.resolve("v" + NEXT))) {
