@@ -42,7 +42,7 @@ class HeldServicesBootTest extends TurnScene {
         String cancel = runbook.next("systemctl cancel");
         String app = host.show("app", "MainPID");
         sh("systemctl --no-block restart app");
-        runbook.says("first run that command with the backend's name");
+        runbook.says("run the command of step 2 with the backend's name");
         sh(cancel.replace("nginx", "app"));
         sh(cancel);
         assertThat(host.guest().run(cancel).exit()).as("nginx has no job").isNotZero();

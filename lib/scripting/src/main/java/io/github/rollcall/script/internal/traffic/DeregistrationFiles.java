@@ -91,7 +91,9 @@ record DeregistrationFiles(Path folder, Consumer<String> unreadable) {
         fields.setProperty("scope", evidence.scope());
         fields.setProperty("members", String.join(" ", evidence.members()));
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        fields.store(content, "A script took this member out. Delete this file if it is meant to stay out.");
+        fields.store(
+                content,
+                "A script took this member out. Before you delete this file, read docs/library-reference.md#an-interrupted-loop");
         Files.createDirectories(folder);
         StateFile.at(file(record.key())).ownerOnly().write(content.toByteArray());
     }

@@ -56,7 +56,7 @@ public record ProgramChecks(Map<String, String> variables) {
                 ? Finding.ok(found + " is on the PATH")
                 : Finding.warning(
                         found
-                                + " cannot raise the revision, so clients that watch keys must be restarted after a restore",
+                                + " cannot raise the revision, so your own programs that watch keys need a restart after a restore",
                         "install etcd 3.4.27, 3.5.10 or later, as in " + Runbooks.UPGRADE);
     }
 }

@@ -199,9 +199,8 @@ public final class DnsRecords {
                 return;
             }
             if (service.equals(PROJECTS)) {
-                findings.warning(
-                        "the DNS name " + nameOf(service)
-                                + " also resolves to all Compose projects; choose another name with the label rollcall.service");
+                findings.warning("the DNS name " + nameOf(service)
+                        + " also resolves to all Compose projects, because the service is named compose");
             }
             if (addresses.isEmpty()) {
                 findings.problem("no DNS record: " + Host.NO_ADDRESS);
