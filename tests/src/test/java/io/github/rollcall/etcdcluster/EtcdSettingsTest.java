@@ -126,13 +126,16 @@ class EtcdSettingsTest {
     @Tag("servers")
     void aJoinNamesTheLearnerThatBlocksIt() {
         try (EtcdLab lab = EtcdLab.cluster(1)) {
-            await().until(() -> lab.nodes().get(0).etcdLog().contains("initial cluster version"));
+            Node founder = lab.nodes().get(0);
+            await().until(() -> founder.etcdLog().contains("initial cluster version"));
             Node learner = lab.scale(2).get(0);
             Run added = learner.tool("--learner", "--output", learner.parameters.toString())
                     .run();
             assertThat(added.exit()).as("%s", added).isZero();
             learner.startEtcd(Way.ENVIRONMENT_FILE);
-            await().until(() -> lab.members().stream().allMatch(EtcdMember::hasStarted));
+            // A learner refuses this request, so it goes to the founder.
+            await().ignoreExceptions().until(() -> founder.etcd().cluster().members().members().stream()
+                    .allMatch(EtcdMember::hasStarted));
             Node next = lab.scale(3).get(0);
 
             Run blocked = next.tool("--learner", "--wait", "0s").run();
