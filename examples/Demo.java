@@ -195,7 +195,6 @@ class Demo extends Tool {
         page.print("");
         Stream.of(commands.exported, fleet.nodes().get(0).environment())
                 .flatMap(variables -> variables.entrySet().stream())
-                .filter(variable -> !fleetOnly || !variable.getKey().startsWith("ETCD"))
                 .forEach(variable -> page.print("  export " + variable));
     }
 

@@ -164,7 +164,7 @@ class DemoTest {
                 .isNotEmpty()
                 .noneMatch(process -> process.info().command().orElse("").matches(".*/(etcd|dockerd)"));
 
-        assertThat(shown("Next steps")).doesNotContain("export ETCD");
+        assertThat(shown("Next steps")).doesNotContain("ETCDCTL_ENDPOINTS");
 
         followTutorial(shown("Next steps"), bin, Moto.at(URI.create(exported("AWS_ENDPOINT_URL"))));
 
