@@ -9,6 +9,7 @@ import io.github.rollcall.aws.internal.credentials.AwsEnvironment;
 import io.github.rollcall.aws.internal.credentials.BotoFiles;
 import io.github.rollcall.ec2.InstanceMetadataClient;
 import io.github.rollcall.harness.ToolRunner;
+import io.github.rollcall.install.boot.Runbook;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Tool;
 import java.io.IOException;
@@ -141,19 +142,21 @@ class Ipv6OnlyHostTest {
     }
 
     @Test
-    void inADualStackSubnetTheErrorNamesAnOptionThatWorks() throws IOException {
+    void inADualStackSubnetTheErrorLeadsToAnOptionThatWorks() throws IOException {
         assumeTrue(inNamespace("true").run().exit() == 0, "needs user namespaces, IPv6 and the ip command");
         String option = "-Djava.net.preferIPv6Addresses=system";
+        String section = "docs/operating-reference.md#hosts-with-only-ipv6";
+        new Runbook("operating-reference.md", "Hosts with only IPv6").says(option);
 
         ToolRunner.Run run = host(DEAD_IPV4, "-Dunrelated=true", "1s");
 
         assertThat(run.exit()).as("%s", run).isEqualTo(ExitCode.UNAVAILABLE);
-        assertThat(run.err()).contains("AWS cannot be reached at http://aws.test:8000", option);
+        assertThat(run.err()).contains("AWS cannot be reached at http://aws.test:8000", section);
         assertThat(host(DEAD_IPV4, option, "60s").exit()).isZero();
         assertThat(host("ip -6 address del 2001:db8::1/128 dev lo && " + DEAD_IPV4, "-Dunrelated=true", "1s")
                         .err())
                 .as("without an IPv6 address")
                 .contains("AWS cannot be reached")
-                .doesNotContain(option);
+                .doesNotContain(section);
     }
 }

@@ -160,8 +160,10 @@ class EtcdPresenceCheckTest extends EtcdPresenceScene {
                 .extracting(CheckReport.Row::check)
                 .containsExactly("etcd read /rollcall/etcd-presence/i-1/");
         assertThat(denied.exit()).isEqualTo(77);
-        assertThat(denied.with("failed")).hasSize(2).allMatch(row -> row.remedy()
-                .endsWith("/lbManager/alb/us-east-1/other/multiple/"));
+        assertThat(denied.with("failed"))
+                .hasSize(2)
+                .allMatch(row -> row.check().endsWith("/lbManager/alb/us-east-1/other/multiple/")
+                        && row.remedy().endsWith("#rights-in-etcd"));
     }
 
     @Test
