@@ -23,6 +23,7 @@ class RejectedValuesTest {
             LimitNOFILE=9 # x > Failed to parse resource value, ignoring: 9 # x > ``
             MemoryMax=1G ; x > Invalid memory limit '1G ; x', ignoring: Invalid argument > ``
             Nice= > Failed to parse nice priority '', ignoring: Invalid argument > ``
+            UMask= > `Failed to parse mode value, ignoring: ` > ``
             Foo=bar > Unknown key 'Foo' in section [Service], ignoring. > ``
             Nice=7 > Unknown key 'Foo' in section [Service], ignoring. > Nice=7
             MemoryLimit=1G > Unit uses MemoryLimit=; please use MemoryMax= instead. > MemoryLimit=1G
@@ -56,6 +57,36 @@ class RejectedValuesTest {
         assertThat(rejected.accepted().settings())
                 .extracting(UnitFile.Setting::key)
                 .containsExactly("Nice");
+    }
+
+    @Test
+    void aResetStaysIfACommentNamesAnotherDropIn() {
+        String folder = "/etc/systemd/system/app.service.d";
+        UnitFile unit = UnitFile.parse(
+                "app.service",
+                """
+                # %1$s
+                [Service]
+                ExecStart=/bin/old
+
+                # %2$s/a.conf
+                [Service]
+                Foo=0
+
+                # %2$s/b.conf
+                # %2$s/a.conf
+                [Service]
+                ExecStart=
+                ExecStart=/bin/new
+                """
+                        .formatted(FILE, folder));
+
+        RejectedValues rejected =
+                new RejectedValues(unit, folder + "/a.conf:2: Unknown key 'Foo' in section [Service], ignoring.");
+
+        assertThat(rejected.accepted().values("ExecStart")).containsExactly("/bin/new");
+        assertThat(rejected.warning().orElseThrow().detail())
+                .startsWith("systemd ignores Foo= in " + folder + "/a.conf, because");
     }
 
     @Test
