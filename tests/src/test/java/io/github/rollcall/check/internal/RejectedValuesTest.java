@@ -9,10 +9,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reasons are those of systemd 252. {@code WrappedServerBootTest} gets them from systemd. */
 class RejectedValuesTest {
     private static final String FILE = "/lib/systemd/system/app.service";
+
+    private static UnitFile service(String text) {
+        return new UnitFile("app.service", List.of()).with(FILE, text);
+    }
 
     @ParameterizedTest
     @CsvSource(
@@ -39,74 +44,37 @@ class RejectedValuesTest {
                 .map(reason -> FILE + ":2: " + reason)
                 .collect(Collectors.joining("\n"));
 
-        UnitFile unit =
-                new RejectedValues(UnitFile.parse("app.service", "# " + FILE + "\n[Service]\n" + line), log).accepted();
+        UnitFile unit = new RejectedValues(service("[Service]\n" + line), log).accepted();
 
         assertThat(UnitCopy.properties(unit, Map.of())).isEqualTo(property.isEmpty() ? List.of() : List.of(property));
     }
 
-    @Test
-    void aDropInThatStartsWithItsOwnPathKeepsItsLineNumbers() {
-        String dropIn = "/etc/systemd/system/app.service.d/own.conf";
-        UnitFile unit = UnitFile.parse(
-                "app.service", "# %s\n\n# %2$s\n# %2$s\n[Service]\nFoo=0\nNice=1\n".formatted(FILE, dropIn));
+    @ParameterizedTest
+    @ValueSource(strings = {"a.conf", "b.conf", "missing.conf"})
+    void aCommentWithThePathOfADropInStartsNoFile(String named) {
+        String folder = "/etc/systemd/system/app.service.d/";
+        UnitFile unit = service("[Service]\nExecStart=/bin/old\n")
+                .with(folder + "a.conf", "[Service]\nRestart=\n")
+                .with(
+                        folder + "b.conf",
+                        "# %1$s\n[Service]\nExecStart=\nFoo=0\n\n# %1$s\nExecStart=/bin/new\n"
+                                .formatted(folder + named));
 
-        RejectedValues rejected =
-                new RejectedValues(unit, dropIn + ":3: Unknown key 'Foo' in section [Service], ignoring.");
-
-        assertThat(rejected.accepted().settings())
-                .extracting(UnitFile.Setting::key)
-                .containsExactly("Nice");
-    }
-
-    @Test
-    void aResetStaysIfACommentNamesAnotherDropIn() {
-        String folder = "/etc/systemd/system/app.service.d";
-        UnitFile unit = UnitFile.parse(
-                "app.service",
-                """
-                # %1$s
-                [Service]
-                ExecStart=/bin/old
-
-                # %2$s/a.conf
-                [Service]
-                Foo=0
-
-                # %2$s/b.conf
-                # %2$s/a.conf
-                [Service]
-                ExecStart=
-                ExecStart=/bin/new
-                """
-                        .formatted(FILE, folder));
-
-        RejectedValues rejected =
-                new RejectedValues(unit, folder + "/a.conf:2: Unknown key 'Foo' in section [Service], ignoring.");
+        RejectedValues rejected = new RejectedValues(
+                unit,
+                folder + "a.conf:2: Failed to parse service restart specifier, ignoring: \n" + folder
+                        + "b.conf:4: Unknown key 'Foo' in section [Service], ignoring.");
 
         assertThat(rejected.accepted().values("ExecStart")).containsExactly("/bin/new");
         assertThat(rejected.warning().orElseThrow().detail())
-                .startsWith("systemd ignores Foo= in " + folder + "/a.conf, because");
+                .startsWith("systemd ignores Restart= in %1$sa.conf, Foo= in %1$sb.conf, because".formatted(folder));
     }
 
     @Test
     void aReasonAppliesOnlyToItsOwnLineAndFile() {
         String dropIn = "/etc/systemd/system/app.service.d/own.conf";
-        UnitFile unit = UnitFile.parse(
-                "app.service",
-                """
-                # %s
-                [Service]
-                # A comment
-                KillMode=mixed
-                Nice=1
-
-                # %s
-                [Service]
-                KillMode=process \\
-                  secret
-                """
-                        .formatted(FILE, dropIn));
+        UnitFile unit = service("[Service]\n# A comment\nKillMode=mixed\nNice=1\n")
+                .with(dropIn, "[Service]\nKillMode=process \\\n  secret\n");
 
         RejectedValues rejected = new RejectedValues(
                 unit,

@@ -19,9 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how {@code --check-unit} reads a unit. {@code CheckUnitBootTest} runs it under systemd. */
 class UnitCommandTest {
     private static UnitFile unit(String service) {
-        return UnitFile.parse(
-                "app@web-1.service",
-                "[Unit]\nDescription=App\n[Service]\n" + service + "\n[Install]\nAlias=b.service\n");
+        return new UnitFile("app@web-1.service", List.of())
+                .with(
+                        "app@.service",
+                        "[Unit]\nDescription=App\n[Service]\n" + service + "\n[Install]\nAlias=b.service\n");
     }
 
     private static List<List<String>> checks(UnitFile unit, String tool) {
@@ -35,8 +36,8 @@ class UnitCommandTest {
         try (Stream<Path> files = Files.list(ToolRunner.root().resolve("examples/systemd"))) {
             for (Path file :
                     files.filter(path -> path.toString().endsWith(".service")).toList()) {
-                UnitFile unit =
-                        UnitFile.parse(file.getFileName().toString().replace("@", "@app"), Files.readString(file));
+                UnitFile unit = new UnitFile(file.getFileName().toString().replace("@", "@app"), List.of())
+                        .with(file.toString(), Files.readString(file));
                 assertThat(Stream.of("elb-presence", "lbmanager", "etcd-presence", "etcd-aws-cluster", "clustercron")
                                 .flatMap(tool -> checks(unit, tool).stream()))
                         .as("%s", file)
@@ -50,12 +51,22 @@ class UnitCommandTest {
 
     @Test
     void aDropInReplacesTheCommand() {
-        UnitFile unit = unit("ExecStart=/bin/tool old\n# /etc/override.conf\n[Service]\nExecStart=\n"
-                + "ExecStart=-/opt/tool --job=%i \\\n# a comment\n \"%I 100%%\" $OPTIONS -- server");
+        UnitFile unit = unit("ExecStart=/bin/tool old")
+                .with(
+                        "/etc/override.conf",
+                        "[Service]\nExecStart=\n"
+                                + "ExecStart=-/opt/tool --job=%i \\\n# a comment\n \"%I 100%%\" $OPTIONS -- server");
 
         assertThat(checks(unit, "tool"))
                 .containsExactly(List.of(
                         "/opt/tool", "--check", "--json", "--job=web-1", "web/1 100%", "$OPTIONS", "--", "server"));
+    }
+
+    @Test
+    void theDropInsAreListedAsSystemdQuotesThem() {
+        assertThat(UnitFile.dropInPaths("")).isEmpty();
+        assertThat(UnitFile.dropInPaths("/a.d/a.conf.conf \"/a\\\\x2db.d/b \\\"\\$.conf\" /a.d/c.conf"))
+                .containsExactly("/a.d/a.conf.conf", "/a\\x2db.d/b \"$.conf", "/a.d/c.conf");
     }
 
     @Test

@@ -35,10 +35,11 @@ class UnitMistakesTest implements Systemd {
         try {
             String text =
                     Files.readString(ToolRunner.root().resolve("examples/systemd/" + name.replaceFirst("@\\w+", "@")));
-            return UnitFile.parse(
-                    name,
-                    text + "\n# /etc/systemd/system/" + name + ".d/override.conf\n"
-                            + dropIn.replaceAll("(?<![| ])\\|(?!\\|)", "\n"));
+            return new UnitFile(name, List.of())
+                    .with(name, text)
+                    .with(
+                            "/etc/systemd/system/" + name + ".d/override.conf",
+                            dropIn.replaceAll("(?<![| ])\\|(?!\\|)", "\n"));
         } catch (IOException e) {
             throw new AssertionError(e);
         }

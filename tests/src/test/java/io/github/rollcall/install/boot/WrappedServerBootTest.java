@@ -24,6 +24,7 @@ class WrappedServerBootTest extends BootScene {
         stopsInOrder(LaunchedServer.NPM_START);
         stopsInOrder(LaunchedServer.SCRIPT_WITHOUT_EXEC);
         agreesWithSystemdAboutComments();
+        aCommentStartsNoOtherFile();
         warnsAboutTheWatchdog();
     }
 
@@ -98,6 +99,30 @@ class WrappedServerBootTest extends BootScene {
                 .contains(List.of("TimeoutStopSec=", "LimitNOFILE=", "KillSignal=", "WatchdogSec=", SETTINGS))
                 .doesNotContain("Environment=", "ReadWritePaths=");
         assertThat(check.out()).doesNotContain("stop signal", "\"watchdog\"");
+    }
+
+    /** The comment is how {@code systemctl cat} starts a file. systemd prints the drop-in's name in quotes. */
+    private void aCommentStartsNoOtherFile() {
+        String pasted = "'/etc/systemd/system/server-with-presence.service.d/z \\x2d$.conf'";
+        guest.sh(
+                """
+                cat > %s <<'END'
+                # %s
+                [Service]
+                ExecStart=
+                ExecStart=/usr/local/bin/elb-presence --elb %s --aws-timeout 20s -- sleep 1000
+                Nice=none
+                END
+                """
+                        .formatted(pasted, SETTINGS, balancer));
+
+        Run check = checkWith("Restart=\n");
+        guest.sh("rm " + pasted);
+
+        assertThat(check.exit()).as("%s", check).isZero();
+        assertThat(CheckReport.of(check).row("unit values").detail())
+                .contains("Restart= in " + SETTINGS, "Nice= in /etc/systemd/system/server-with-presence.service.d/z ")
+                .doesNotContain("ExecStart=");
     }
 
     private void warnsAboutTheWatchdog() {

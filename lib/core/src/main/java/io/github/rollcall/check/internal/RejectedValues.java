@@ -37,6 +37,8 @@ record RejectedValues(UnitFile unit, String log) {
 
     private Optional<Setting> accept(Setting setting) {
         String place = setting.file() + ":" + setting.line() + ": ";
+        // systemd keeps the indentation of a continued line, and UnitFile does not.
+        String whole = setting.value().replaceAll("\\s+", " ");
         List<String> reasons = log.lines()
                 .filter(line -> line.startsWith(place) && line.contains(", ignoring"))
                 .map(line -> line.substring(place.length()))
@@ -46,7 +48,7 @@ record RejectedValues(UnitFile unit, String log) {
         String value = setting.value();
         for (String reason : reasons) {
             boolean isAboutKey = reason.startsWith("Unknown key") && reason.contains("'" + setting.key() + "'");
-            if (isAboutKey || quotes(reason, setting.value())) {
+            if (isAboutKey || reason.replaceAll("\\s+", " ").contains(whole)) {
                 return Optional.empty();
             }
             String word = reason.replaceFirst(".*?, ignoring:? ?", "");
@@ -54,16 +56,8 @@ record RejectedValues(UnitFile unit, String log) {
                     .strip();
         }
         // An empty value would reset the list.
-        return value.isEmpty() && !setting.value().isEmpty()
+        return value.isEmpty() && !reasons.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Setting(setting.file(), setting.line(), setting.section(), setting.key(), value));
-    }
-
-    /** The place alone does not identify a line, because a comment can look like the start of another drop-in. */
-    private static boolean quotes(String reason, String value) {
-        // systemd keeps the indentation of a continued line, and UnitFile does not.
-        return value.isEmpty()
-                ? reason.contains("''") || reason.strip().endsWith("ignoring:")
-                : reason.replaceAll("\\s+", " ").contains(value.replaceAll("\\s+", " "));
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Implements {@code --check-unit}. It runs the tool's commands of an installed unit with {@code --check}, in a transient unit.
  *
- * <p>The check reads the unit and its drop-ins with {@code systemctl cat}, and runs the command in a transient unit. It also
+ * <p>The check reads the unit and its drop-ins, and runs the command in a transient unit. It also
  * looks for mistakes that systemd accepts with at most a line in the journal.
  *
  * <ul>
@@ -355,7 +355,19 @@ public final class UnitCheck {
 
         @Override
         public UnitFile read(String unit) {
-            return UnitFile.parse(unit, systemctl("cat", "--", unit));
+            // In the output of systemctl cat, a comment can look like the start of another file.
+            Map<String, String> paths = show(unit, "FragmentPath,DropInPaths");
+            List<String> files = new ArrayList<>(UnitFile.dropInPaths(paths.getOrDefault("DropInPaths", "")));
+            files.add(0, paths.getOrDefault("FragmentPath", ""));
+            UnitFile parsed = new UnitFile(unit, List.of());
+            for (String file : files) {
+                try {
+                    parsed = parsed.with(file, new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8));
+                } catch (IOException e) {
+                    throw RollcallException.of(ExitCode.UNAVAILABLE, "cannot read the unit " + unit, e);
+                }
+            }
+            return parsed;
         }
 
         @Override

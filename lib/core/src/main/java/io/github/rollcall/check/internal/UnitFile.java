@@ -26,8 +26,8 @@ record UnitFile(String name, List<Setting> all) {
     private static final Map<Character, Character> ESCAPES =
             Map.of('n', '\n', 't', '\t', 'r', '\r', 's', ' ', '\\', '\\', '"', '"', '\'', '\'');
 
-    /** {@code systemctl cat} prints this comment before each drop-in. */
-    private static final Pattern DROP_IN = Pattern.compile("# (/.*[./](service|timer)\\.d/[^/]+\\.conf)");
+    /** {@code systemctl show} prints a path in quotes if it has special characters. */
+    private static final Pattern DROP_IN = Pattern.compile("\"((?:\\\\.|[^\"\\\\])*)\"|/.*?\\.conf(?= |$)");
 
     /** These settings look right in any section, and their absence is not obvious. */
     private static final Pattern OWN_SECTION_ONLY =
@@ -46,25 +46,28 @@ record UnitFile(String name, List<Setting> all) {
         }
     }
 
-    /** Parses the output of {@code systemctl cat}. */
-    static UnitFile parse(String name, String text) {
-        List<Setting> settings = new ArrayList<>();
-        String first = text.lines().findFirst().orElse("");
-        String file = first.startsWith("# /") ? first.substring(2) : name;
-        // The comment with a file's path precedes its line 1.
-        int number = -1;
+    /** Returns the paths in the property {@code DropInPaths}, in the order in which systemd applies them. */
+    static List<String> dropInPaths(String property) {
+        return DROP_IN.matcher(property)
+                .results()
+                .map(path ->
+                        path.group(1) == null ? path.group() : path.group(1).replaceAll("\\\\(.)", "$1"))
+                .toList();
+    }
+
+    /** Returns this unit with the assignments of a further file. */
+    UnitFile with(String file, String text) {
+        List<Setting> settings = new ArrayList<>(all);
+        int number = 0;
         String section = "";
         String pending = "";
         // The last empty line ends a continuation at the end of the text.
         for (String raw : (text + "\n\n").lines().map(String::strip).toList()) {
             number++;
-            Matcher dropIn = DROP_IN.matcher(raw);
-            // A drop-in can also have its own path as a comment.
-            boolean isNextFile = dropIn.matches() && !dropIn.group(1).equals(file);
-            if (!isNextFile && (raw.startsWith("#") || raw.startsWith(";"))) {
+            if (raw.startsWith("#") || raw.startsWith(";")) {
                 continue;
             }
-            String line = isNextFile ? pending : pending + raw;
+            String line = pending + raw;
             if (line.replace("\\\\", "").endsWith("\\")) {
                 pending = line.substring(0, line.length() - 1) + " ";
                 continue;
@@ -80,11 +83,6 @@ record UnitFile(String name, List<Setting> all) {
                         section,
                         line.substring(0, equals).strip(),
                         line.substring(equals + 1).strip()));
-            }
-            if (isNextFile) {
-                file = dropIn.group(1);
-                number = 0;
-                section = "";
             }
         }
         return new UnitFile(name, List.copyOf(settings));
