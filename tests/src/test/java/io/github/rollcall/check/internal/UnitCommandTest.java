@@ -65,8 +65,9 @@ class UnitCommandTest {
     @Test
     void theDropInsAreListedAsSystemdQuotesThem() {
         assertThat(UnitFile.dropInPaths("")).isEmpty();
-        assertThat(UnitFile.dropInPaths("/a.d/a.conf.conf \"/a\\\\x2db.d/b \\\"\\$.conf\" /a.d/c.conf"))
-                .containsExactly("/a.d/a.conf.conf", "/a\\x2db.d/b \"$.conf", "/a.d/c.conf");
+        assertThat(UnitFile.dropInPaths(
+                        "/a.d/a.conf.conf \"/a\\\\x2db.d/b \\\"\\$.conf\" \"/a.d/\\tc.conf\" /a.d/d.conf"))
+                .containsExactly("/a.d/a.conf.conf", "/a\\x2db.d/b \"$.conf", "/a.d/\tc.conf", "/a.d/d.conf");
     }
 
     @Test

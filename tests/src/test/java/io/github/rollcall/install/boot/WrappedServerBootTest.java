@@ -103,7 +103,7 @@ class WrappedServerBootTest extends BootScene {
 
     /** The comment is how {@code systemctl cat} starts a file. systemd prints the drop-in's name in quotes. */
     private void aCommentStartsNoOtherFile() {
-        String pasted = "'/etc/systemd/system/server-with-presence.service.d/z \\x2d$.conf'";
+        String pasted = "'/etc/systemd/system/server-with-presence.service.d/z \\x2d$\tö.conf'";
         guest.sh(
                 """
                 cat > %s <<'END'
@@ -116,13 +116,18 @@ class WrappedServerBootTest extends BootScene {
                 """
                         .formatted(pasted, SETTINGS, balancer));
 
+        // systemd keeps the list of drop-ins only for a unit that stays loaded.
+        guest.sh("systemctl enable server-with-presence");
         Run check = checkWith("Restart=\n");
         guest.sh("rm " + pasted);
+        Run deleted = guest.run("elb-presence --check-unit server-with-presence");
 
         assertThat(check.exit()).as("%s", check).isZero();
         assertThat(CheckReport.of(check).row("unit values").detail())
                 .contains("Restart= in " + SETTINGS, "Nice= in /etc/systemd/system/server-with-presence.service.d/z ")
                 .doesNotContain("ExecStart=");
+        assertThat(deleted.exit()).as("%s", deleted).isEqualTo(69);
+        assertThat(deleted.err()).contains("systemctl daemon-reload");
     }
 
     private void warnsAboutTheWatchdog() {

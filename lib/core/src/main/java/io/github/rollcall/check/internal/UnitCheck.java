@@ -8,6 +8,8 @@ import io.github.rollcall.tool.TextFiles;
 import io.github.rollcall.tool.internal.ToolDefaults;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -361,13 +363,26 @@ public final class UnitCheck {
             files.add(0, paths.getOrDefault("FragmentPath", ""));
             UnitFile parsed = new UnitFile(unit, List.of());
             for (String file : files) {
-                try {
-                    parsed = parsed.with(file, new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8));
-                } catch (IOException e) {
-                    throw RollcallException.of(ExitCode.UNAVAILABLE, "cannot read the unit " + unit, e);
-                }
+                parsed = parsed.with(file, text(file));
             }
             return parsed;
+        }
+
+        private static String text(String file) {
+            // Without a UTF-8 locale, only a URI can name a file that has other characters than ASCII.
+            String encoded = URLEncoder.encode(file, StandardCharsets.UTF_8)
+                    .replace("+", "%20")
+                    .replace("%2F", "/");
+            Path path = Path.of(URI.create(encoded.replaceFirst("^/?", "file:///")));
+            try {
+                return new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+            } catch (IOException e) {
+                throw RollcallException.withRemedy(
+                        ExitCode.UNAVAILABLE,
+                        "cannot read " + Printable.escape(file) + ": " + RollcallException.reason(e),
+                        "if you have deleted that file, run systemctl daemon-reload",
+                        e);
+            }
         }
 
         @Override

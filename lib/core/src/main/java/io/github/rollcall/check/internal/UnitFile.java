@@ -50,9 +50,13 @@ record UnitFile(String name, List<Setting> all) {
     static List<String> dropInPaths(String property) {
         return DROP_IN.matcher(property)
                 .results()
-                .map(path ->
-                        path.group(1) == null ? path.group() : path.group(1).replaceAll("\\\\(.)", "$1"))
+                .map(path -> path.group(1) == null ? path.group() : unquote(path.group(1)))
                 .toList();
+    }
+
+    /** Removes the backslashes that only a shell needs, and then translates escapes such as that of a tab. */
+    private static String unquote(String text) {
+        return text.replaceAll("(\\\\[\\\\btnfr0-7])|\\\\(.)", "$1$2").translateEscapes();
     }
 
     /** Returns this unit with the assignments of a further file. */
