@@ -69,6 +69,27 @@ class ReplicaPreviewTest {
                 .isEqualTo(hasHealthCheck);
     }
 
+    @ParameterizedTest
+    @CsvSource({"default, bridge", "bridge, bridge", "host, host"})
+    void aNetworkModeNamesItsNetwork(String mode, String network) {
+        assertThat(ServiceDefinition.networks(json("{}"), json("{'network_mode': '" + mode + "'}")))
+                .containsOnlyKeys(network);
+    }
+
+    @Test
+    void composeGetsEveryOptionOfTheProject() {
+        ProjectOptions options = new ProjectOptions(
+                List.of("b.yaml", "a.yaml"), List.of("live.env"), Optional.of("shop"), Optional.of("/srv"));
+
+        assertThat(options.words())
+                .containsExactly(
+                        "--file=b.yaml",
+                        "--file=a.yaml",
+                        "--env-file=live.env",
+                        "--project-name=shop",
+                        "--project-directory=/srv");
+    }
+
     @Test
     void anOldComposeExposesNoRange() {
         assertThat(preview("'network_mode': 'host', 'expose': ['90-91']", "2.40.3")
