@@ -8,7 +8,7 @@
 #   lbmanager                   lbmanager
 #   lbmanager-announce@SERVICE  lbmanager-announce-SERVICE
 #   etcd-presence               etcd-presence
-#   etcd-in-group, etcd-watch   etcd-in-group
+#   etcd-in-group, etcd-watch   etcd-in-group, but if etcd has data, first read the warning in roles/rollcall/README.md
 #   clustercron@JOB.timer       clustercron-JOB
 #
 # elb-presence on the hosts of a group, from a published bundle:
