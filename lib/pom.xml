@@ -29,8 +29,8 @@
     <module>tools/etcd-aws-cluster</module>
     <module>install</module>
     <module>scripting</module>
-    <module>compat/rollcall</module>
-    <module>compat/all</module>
+    <module>merged/rollcall</module>
+    <module>merged/all</module>
   </modules>
 
   <dependencies>

@@ -49,7 +49,7 @@ class VersionTest {
 
     private static List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
-        Stream.of("", "lib", "lib/compat/rollcall", "lib/compat/all", "tests")
+        Stream.of("", "lib", "lib/merged/rollcall", "lib/merged/all", "tests")
                 .forEach(folder -> files.add(ROOT.resolve(folder).resolve("pom.xml")));
         Library.modules().forEach(module -> files.add(module.resolve("pom.xml")));
         for (String folder : List.of("scripts", "examples", "docs", "tests/bench.d", "tests/release.d")) {

@@ -279,7 +279,7 @@ class BootstrapTest {
         ToolRunner.tool("elb-presence");
         Path clone = clone("built by Maven");
         Run maven = ToolRunner.command("mvn", "-B", "-q", "-Dmaven.repo.local=" + Servers.repository())
-                .args("-f", "lib/pom.xml", "-pl", "!compat/rollcall,!compat/all", "package")
+                .args("-f", "lib/pom.xml", "-pl", "!merged/rollcall,!merged/all", "package")
                 .start(clone, "");
         assertThat(maven.exit(ToolRunner.LONG_PATIENCE)).as("%s", maven).isZero();
         for (Path module : Library.modules(clone)) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 record JavadocJar(Path repository, String version) {
     private static final Log LOG = Log.of("publish");
     /** This module builds the Javadoc from the sources of all other modules, which it takes from the Maven repository. */
-    private static final String MODULE = "lib/compat/rollcall";
+    private static final String MODULE = "lib/merged/rollcall";
 
     /** Returns true if the jar exists and is not older than the library. */
     boolean isCurrent() {
