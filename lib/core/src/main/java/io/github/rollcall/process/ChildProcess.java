@@ -40,12 +40,12 @@ public record ChildProcess(Process process, boolean ownGroup) {
 
     /** Starts the command, in the tool's own process group. @throws RollcallException with 127 or 126 when that cannot be done */
     public static ChildProcess start(List<String> command) {
-        return start(command, Redirect.INHERIT, false);
+        return start(command, builder(Redirect.INHERIT), false);
     }
 
     /** As {@link #start}, in a session and group of its own, which gets its signals. @param output whether it is shown or dropped */
     public static ChildProcess startGroup(List<String> command, boolean output) {
-        return start(command, output ? Redirect.INHERIT : Redirect.DISCARD, true);
+        return start(command, builder(output ? Redirect.INHERIT : Redirect.DISCARD), true);
     }
 
     /**
@@ -53,16 +53,24 @@ public record ChildProcess(Process process, boolean ownGroup) {
      * caller must read from {@link #process()}. Standard input is inherited.
      */
     public static ChildProcess startGroupPiped(List<String> command) {
-        return start(command, Redirect.PIPE, true);
+        return start(command, builder(Redirect.PIPE), true);
     }
 
-    private static ChildProcess start(List<String> command, Redirect output, boolean ownGroup) {
+    /** Starts the command as {@link #startGroupPiped} does, but both streams share the pipe of standard output, which keeps their order. */
+    public static ChildProcess startGroupMerged(List<String> command) {
+        return start(command, builder(Redirect.PIPE).redirectErrorStream(true), true);
+    }
+
+    private static ProcessBuilder builder(Redirect output) {
+        return new ProcessBuilder().inheritIO().redirectOutput(output).redirectError(output);
+    }
+
+    private static ChildProcess start(List<String> command, ProcessBuilder builder, boolean ownGroup) {
         check(command.get(0));
         // Not by PATH: that of a crontab, which expands nothing, often leaves the system's folders out.
         List<String> words = new ArrayList<>(ownGroup ? List.of("/usr/bin/setsid") : List.of());
         words.addAll(command);
-        ProcessBuilder builder =
-                new ProcessBuilder(words).inheritIO().redirectOutput(output).redirectError(output);
+        builder.command(words);
         CallerEnvironment.restore(builder.environment());
         StateFolders.hideOwnFolder(builder.environment());
         try {

@@ -35,9 +35,9 @@ public final class LogOptions {
         return new LogOptions(Level.INFO, Level.FINE, Level.FINER);
     }
 
-    /** For a tool that is run from cron: errors only, {@code -v} tells what it does. */
+    /** For a tool that is run from cron: warnings and errors only, {@code -v} tells what it does. */
     public static LogOptions cron() {
-        return new LogOptions(Level.SEVERE, Level.INFO, Level.FINER);
+        return new LogOptions(Level.WARNING, Level.INFO, Level.FINER);
     }
 
     void apply() {

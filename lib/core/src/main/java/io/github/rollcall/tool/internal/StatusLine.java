@@ -29,12 +29,14 @@ public final class StatusLine {
 
     /** Returns true if a status line is allowed and standard error is a terminal. */
     public static boolean isAvailable() {
+        return isAllowed && isTerminal();
+    }
+
+    /** Returns true if standard error is a terminal. */
+    public static boolean isTerminal() {
         try {
             // System.console() describes standard input and output. /dev/console is usually read as a log.
-            return isAllowed
-                    && Files.readSymbolicLink(Path.of("/proc/self/fd/2"))
-                            .toString()
-                            .matches("/dev/(pts/|tty).*");
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString().matches("/dev/(pts/|tty).*");
         } catch (IOException withoutProc) {
             return false;
         }
