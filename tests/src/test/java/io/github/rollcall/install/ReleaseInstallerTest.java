@@ -174,7 +174,7 @@ class ReleaseInstallerTest {
         assertThat(Folders.list(release)).allMatch(Files::isRegularFile);
         assertThat(GitScene.sh(release, "sha256sum -c SHA256SUMS").lines())
                 .hasSize(Folders.list(release).size() - 1)
-                .contains("iam-elb-presence.json: OK", "compose-deploy.sh: OK", "install.sh: OK");
+                .contains("iam-elb-presence.json: OK", "install.sh: OK");
         assertThat(release.resolve("clustercron-paste.yaml"))
                 .content()
                 .contains("//REPOS rollcall=" + CATALOG + "/maven,central", "catalog=" + CATALOG);

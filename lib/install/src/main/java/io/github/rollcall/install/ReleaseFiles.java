@@ -32,8 +32,6 @@ final class ReleaseFiles {
                 Folders.write(folder.resolve(prefix + recipe.getKey()), recipe.getValue());
             }
         }
-        Folders.write(
-                folder.resolve("compose-deploy.sh"), Files.readString(checkout.resolve("examples/compose/deploy.sh")));
         writeChecksums(folder);
     }
 
