@@ -385,8 +385,14 @@
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>
-        <artifactId>docker-java-transport-zerodep</artifactId>
+        <artifactId>docker-java-transport-httpclient5</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <!-- docker-java requests a release of HttpClient that has security advisories. -->
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${httpclient5.version}</version>
       </dependency>
       <!-- jetcd asks for 3.25, which makes JDK 24 and later warn of sun.misc.Unsafe at each start; it runs what was generated for that. -->
       <dependency>

@@ -164,19 +164,6 @@
       <version>0.27.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- docker-java's transport API has these annotations. Without them, javac warns when NewCodeTest checks a transport. -->
-    <dependency>
-      <groupId>org.immutables</groupId>
-      <artifactId>value-annotations</artifactId>
-      <version>2.12.3</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- The module etcd-presence leaves this transport to the scripts. -->
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -67,15 +67,10 @@
       <artifactId>rollcall-scripting</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The Javadoc needs the next two, which those modules do not bring. -->
+    <!-- The Javadoc needs this one, which those modules do not bring. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>ec2</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
       <optional>true</optional>
     </dependency>
   </dependencies>

@@ -27,7 +27,6 @@
     <dependency>
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-transport-httpclient5</artifactId>
-      <version>${docker-java.version}</version>
     </dependency>
     <!-- docker-java requests an older version. -->
     <dependency>
@@ -38,13 +37,6 @@
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
-      <version>${httpclient5.version}</version>
-    </dependency>
-    <!-- Scripts that name rollcall or rollcall-all use this transport instead. -->
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -9,29 +9,32 @@ import io.github.rollcall.harness.Ports;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.hc.client5.http.classic.HttpClient;
 import org.apache.hc.core5.http.HttpResponse;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which transport calls Docker. {@code DependencyTableTest} runs a script that has only the zerodep transport. */
+/** Tests the HTTP client that calls Docker. */
 class DockerTransportTest {
-    /** Both transports are on this class path, and zerodep accepts any number of headers (CVE-2026-54399). */
+    /** Older releases of HttpCore accept any number of headers (CVE-2026-54399). */
     @Test
-    void thePreferredTransportLimitsTheHeadersOfAResponse() throws IOException {
+    void theTransportLimitsTheHeadersOfAResponse() throws IOException {
         assertThat(listWithHeaders(20)).isEmpty();
         assertThatThrownBy(() -> listWithHeaders(2_000))
                 .isInstanceOf(RollcallException.class)
                 .hasStackTraceContaining("header count");
     }
 
-    @Test
-    void etcdPresenceGetsTheTestedVersionsAndNoEmbeddedCopy() {
+    /** The shell depends on {@code rollcall-all}, like a user's script. */
+    @ParameterizedTest
+    @ValueSource(strings = {"EtcdPresence", "Shell"})
+    void etcdPresenceGetsTheTestedVersionsAndNoEmbeddedCopy(String script) {
         String core = HttpResponse.class.getPackage().getImplementationVersion();
-        List<String> jars = jars("EtcdPresence");
+        List<String> jars = jars(script);
 
         assertThat(jars)
                 .filteredOn(jar -> jar.startsWith("httpc") || jar.contains("zerodep"))
@@ -45,14 +48,6 @@ class DockerTransportTest {
                         .distinct())
                 .as("the versions of docker-java's modules")
                 .hasSize(1);
-    }
-
-    /** The shell depends on {@code rollcall-all}, like a user's script. */
-    @Test
-    void usersScriptsKeepTheirOwnHttpComponents() throws IOException {
-        assertThat(jars("Shell")).anyMatch(jar -> jar.contains("zerodep")).noneMatch(jar -> jar.startsWith("httpc"));
-        assertThat(Files.readString(ToolRunner.root().resolve("pom.xml")))
-                .doesNotContain("org.apache.httpcomponents", "docker-java-transport-httpclient5");
     }
 
     private static List<String> jars(String script) {

@@ -161,7 +161,8 @@ class MissingDependencyTest {
     @Test
     void onlyOptionalLibrariesAreExplained() {
         assertThat(MissingDependency.explain(new NoClassDefFoundError("[Lcom/github/dockerjava/api/DockerClient;")))
-                .hasValueSatisfying(message -> assertThat(message).contains("docker-java-core", "transport-zerodep"));
+                .hasValueSatisfying(
+                        message -> assertThat(message).contains("docker-java-core", "transport-httpclient5"));
         assertThat(MissingDependency.explain(new NoClassDefFoundError("Could not initialize class com.sun.jna.Native")))
                 .isEmpty();
         assertThat(MissingDependency.explain(new NoClassDefFoundError("org/example/Mine")))

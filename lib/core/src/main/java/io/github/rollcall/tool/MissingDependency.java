@@ -35,7 +35,7 @@ public final class MissingDependency {
                     List.of("com.github.dockerjava."),
                     List.of(
                             "com.github.docker-java:docker-java-core",
-                            "com.github.docker-java:docker-java-transport-zerodep")),
+                            "com.github.docker-java:docker-java-transport-httpclient5")),
             new Library(List.of("org.objectweb.asm."), List.of("org.ow2.asm:asm")));
 
     private MissingDependency() {}
