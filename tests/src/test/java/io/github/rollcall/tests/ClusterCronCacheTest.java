@@ -126,10 +126,9 @@ class ClusterCronCacheTest extends ClusterCronScene {
         assertThat(folder.resolve("my cache.json")).exists();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"filename = ~/bare.json", "! comment\nmax_iter 20\n  filename ~/bare.json"})
-    void theSyntaxThatVersion020AcceptedStillWorks(String text) throws IOException {
-        Files.writeString(folder.resolve(".clustercron.ini"), text);
+    @Test
+    void theSectionHeaderIsOptional() throws IOException {
+        Files.writeString(folder.resolve(".clustercron.ini"), "filename = ~/bare.json");
 
         assertAsks(1, null);
 
@@ -137,7 +136,7 @@ class ClusterCronCacheTest extends ClusterCronScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"---", "some prose", "[cache", "= 5"})
+    @ValueSource(strings = {"---", "some prose", "[cache", "= 5", "! comment", "max_iter 20"})
     void aStrayLineIsLoggedAndTheOtherLinesApply(String stray) throws IOException {
         Files.writeString(folder.resolve(".clustercron.ini"), "[cache]\n" + stray + "\nfilename = ~/after.json\n");
 

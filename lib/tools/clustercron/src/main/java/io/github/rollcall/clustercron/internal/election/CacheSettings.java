@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record CacheSettings(Path file, boolean isNamed, Duration expiry, Duration lockTimeout) {
-    private static final Pattern WITHOUT_DELIMITER = Pattern.compile("^(filename|expire_time|max_iter)\\s++(?![=:])");
 
     /** An empty line, a comment, a section header or a setting. */
     private static final Pattern VALID_LINE = Pattern.compile("(?s)|[#;].*|\\[\\s*+[^]]++].*|[^=:\\[][^=:]*+[=:].*");
@@ -80,9 +78,7 @@ public record CacheSettings(Path file, boolean isNamed, Duration expiry, Duratio
     private static Optional<IniFile> load(Path file) {
         try {
             FileTrust.check(file);
-            String text =
-                    TextFiles.read(file).lines().map(CacheSettings::asIniLine).collect(Collectors.joining("\n"));
-            return Optional.of(parse(file, text));
+            return Optional.of(parse(file, TextFiles.read(file)));
         } catch (NoSuchFileException absent) {
             return Optional.empty();
         } catch (IOException e) {
@@ -127,12 +123,6 @@ public record CacheSettings(Path file, boolean isNamed, Duration expiry, Duratio
                 .toList();
         return content.stream().anyMatch(line -> INI_CONTENT.matcher(line).lookingAt())
                 || content.stream().flatMapToInt(String::chars).noneMatch(Character::isLetterOrDigit);
-    }
-
-    /** Version 0.2.0 reads the file as Java properties, which can be indented, use ! for a comment, and omit the delimiter. */
-    private static String asIniLine(String line) {
-        String text = line.stripLeading();
-        return text.startsWith("!") ? "" : WITHOUT_DELIMITER.matcher(text).replaceFirst("$1 = ");
     }
 
     private static <T> Optional<T> setting(List<IniFile> files, String name, Function<String, T> parse) {
