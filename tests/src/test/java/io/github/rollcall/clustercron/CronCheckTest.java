@@ -286,13 +286,8 @@ class CronCheckTest {
             CheckReport limited = CheckReport.of(check(group.other(), line)
                     .env("ETCDCTL_USER", "cron:password")
                     .run());
-            assertThat(limited.exit()).as("%s", limited).isZero();
-            assertThat(limited.row("pause").detail()).contains("records no history");
-            assertThat(check(group.other(), "--no-overlap " + line)
-                            .env("ETCDCTL_USER", "cron:password")
-                            .run()
-                            .exit())
-                    .isEqualTo(77);
+            assertThat(limited.exit()).as("%s", limited).isEqualTo(77);
+            assertThat(limited.row("pause").result()).isEqualTo("failed");
         }
     }
 }

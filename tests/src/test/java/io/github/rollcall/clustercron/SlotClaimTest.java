@@ -8,6 +8,7 @@ import io.github.rollcall.clustercron.internal.jobs.JobStore;
 import io.github.rollcall.clustercron.internal.jobs.RunIdentity;
 import io.github.rollcall.clustercron.internal.jobs.SlotClaim;
 import io.github.rollcall.clustercron.internal.run.CommandRunner;
+import io.github.rollcall.clustercron.internal.run.RetryWindow;
 import io.github.rollcall.clustercron.internal.run.RunResult;
 import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.clustercron.internal.stores.EtcdJobStore;
@@ -66,6 +67,7 @@ class SlotClaimTest {
                 new EtcdJobStore(connect(url, 2)),
                 new Slot(slot, Optional.empty()),
                 RunIdentity.create("backup", "i-some"),
+                RetryWindow.closed(shutdown),
                 shutdown,
                 InstantSource.system());
     }
@@ -110,7 +112,7 @@ class SlotClaimTest {
     }
 
     private int run(CommandRunner command) {
-        RunResult result = ours.run(() -> command.run(() -> true));
+        RunResult result = ours.run(() -> command.run(() -> true, Optional.empty()));
         JobStore.retry(JobStore.USUAL_RETRY, Shutdown.byCode()).run(() -> ours.recordEnd(result));
         return result.exit();
     }
@@ -161,7 +163,7 @@ class SlotClaimTest {
 
         shutdown.broken();
 
-        assertThat(command.run(() -> true).exit()).isZero();
+        assertThat(command.run(() -> true, Optional.empty()).exit()).isZero();
     }
 
     /** As an operator does where a run hangs, so that another node runs the job. */

@@ -67,13 +67,15 @@ class StaleTokenTest extends JobScene {
     }
 
     @Test
-    void aRoleForTheSlotsAloneStillRunsTheJob() throws IOException {
-        proxy.meanwhile("auth/authenticate", secured::addRole).meanwhile("auth/authenticate", secured::addRole);
-
+    void aRoleThatCannotReadThePauseRunsNothing() throws IOException {
         Run run = jobOf("slots", OPTIONS).run();
 
-        assertThat(lines("runs")).as("%s", run).hasSize(1);
-        assertThat(run.err()).contains("history and pause are not available", "permission denied");
+        assertThat(lines("runs")).as("%s", run).isEmpty();
+        assertThat(run.exit()).as("%s", run).isEqualTo(77);
+        assertThat(run.err()).contains("permission denied");
+        assertThat(jobOf("cron", OPTIONS).run().exit())
+                .as("with the rights to /clustercron/")
+                .isZero();
     }
 
     @Test
@@ -84,13 +86,12 @@ class StaleTokenTest extends JobScene {
         Run run = jobOf("cron", OPTIONS).run();
 
         assertThat(run.exit()).as("%s", run).isEqualTo(77);
-        assertThat(run.err()).doesNotContain("history and pause are not available");
         assertThat(lines("runs")).isEmpty();
         assertThat(jobOf("cron", OPTIONS).run().exit()).isZero();
     }
 
     @Test
-    void theCheckDoesNotTakeAStaleTokenForARoleThatIgnoresPauses() {
+    void theCheckDoesNotTakeAStaleTokenForAMissingRight() {
         proxy.onlyFor("/paused");
         keepTheTokenStale();
 

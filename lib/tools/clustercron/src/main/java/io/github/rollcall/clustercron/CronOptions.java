@@ -219,19 +219,14 @@ public final class CronOptions extends OptionGroup {
         return reader;
     }
 
-    /** Returns the key of the members in a {@link HealthCache}. It differs for each AWS identity, endpoint and region. */
-    public String scopedCacheEntry(AwsClients aws) {
-        return cacheEntry(aws.region()) + " " + aws.cacheScope();
-    }
-
-    /** Returns the same key, but with the instance ID for {@code asg self}, because instances can share a home directory. */
+    /**
+     * Returns the key of the members in a {@link HealthCache}. It differs for each AWS identity, endpoint and region. For {@code asg
+     * self} it has the instance ID, because instances can share a home directory.
+     */
     public String scopedCacheEntry(AwsClients aws, Supplier<InstanceIdentity> self) {
-        return scopedCacheEntry(aws) + (fleet().isOwnGroup() ? " " + self.get().id() : "");
-    }
-
-    /** Returns a cache key that does not distinguish AWS accounts or endpoints. Prefer {@link #scopedCacheEntry}. */
-    public String cacheEntry(String region) {
-        return String.join(" ", kind == Fleet.Kind.alb || kind == Fleet.Kind.nlb ? "tg" : kind.name(), region, name);
+        String type = kind == Fleet.Kind.alb || kind == Fleet.Kind.nlb ? "tg" : kind.name();
+        return String.join(" ", type, aws.region(), name, aws.cacheScope())
+                + (fleet().isOwnGroup() ? " " + self.get().id() : "");
     }
 
     Fleet fleet() {

@@ -40,7 +40,6 @@ class RunRulesTest {
             "JobStore.holderOf", Optional::empty,
             "JobStore.hasRun", () -> false,
             "JobStore.isPaused", () -> false,
-            "JobStore.allowsSlotsOnly", () -> false,
             "Lock.acquire", () -> true,
             "Lock.isHeld", () -> true,
             "Claim.take", Optional::empty,
@@ -259,22 +258,11 @@ class RunRulesTest {
     }
 
     @Test
-    void aRoleForSlotsOnlyRunsWithoutPauseAndHistory() {
-        responses.put("JobStore.allowsSlotsOnly", () -> true);
+    void aDeniedPauseFlagIsAFailure() {
         fail("JobStore.isPaused", ExitCode.REFUSED, 999);
-        assertThat(run(mayRetry -> new RunResult(0, mayRetry.getAsBoolean() ? 2 : 1, Duration.ZERO, "")))
-                .map(RunResult::attempts)
-                .contains(2);
-        assertThat(requests).containsOnlyOnce("JobStore.isPaused").noneMatch(request -> request.startsWith("Recorder"));
-    }
 
-    @ParameterizedTest(name = "slot {0}, slots only {1}")
-    @CsvSource({"false, true", "true, false"})
-    void otherwiseADeniedPauseFlagIsAFailure(boolean hasSlot, boolean allowsSlotsOnly) {
-        plannedSlot = plannedSlot.filter(any -> hasSlot);
-        responses.put("JobStore.allowsSlotsOnly", () -> allowsSlotsOnly);
-        fail("JobStore.isPaused", ExitCode.REFUSED, 999);
         assertThatThrownBy(this::run).hasMessageContaining("isPaused");
+        assertThat(requests).doesNotContain("Claim.take", "command");
     }
 
     @ParameterizedTest(name = "{0}")

@@ -22,10 +22,13 @@ class CommandRunnerTest {
     @ParameterizedTest
     @CsvSource({"599, 2", "600, 1"})
     void aSlowCheckBeforeARetryCountsTowardsTheTimeout(int seconds, int attempts) {
-        RunResult result = failing(Optional.of(Duration.ofMinutes(10))).run(() -> {
-            clock.sleep(Duration.ofSeconds(seconds));
-            return true;
-        });
+        RunResult result = failing(Optional.of(Duration.ofMinutes(10)))
+                .run(
+                        () -> {
+                            clock.sleep(Duration.ofSeconds(seconds));
+                            return true;
+                        },
+                        Optional.empty());
 
         assertThat(result.attempts()).isEqualTo(attempts);
     }
@@ -35,7 +38,7 @@ class CommandRunnerTest {
     void aRunRetriesInItsSlotAndStartsInTheNextAtTheLatest(int seconds, int attempts, int exit) {
         clock.sleep(Duration.ofSeconds(seconds));
 
-        RunResult result = failing(Optional.empty()).run(() -> true);
+        RunResult result = failing(Optional.empty()).run(() -> true, Optional.empty());
 
         assertThat(result.attempts()).isEqualTo(attempts);
         assertThat(result.exit()).isEqualTo(exit);
@@ -51,8 +54,8 @@ class CommandRunnerTest {
                 0,
                 Duration.ZERO);
 
-        RunResult result =
-                new CommandRunner(settings, Optional.empty(), clock.shutdown(), clock.host()).run(() -> true);
+        RunResult result = new CommandRunner(settings, Optional.empty(), clock.shutdown(), clock.host())
+                .run(() -> true, Optional.empty());
 
         assertThat(result.output()).hasSizeLessThanOrEqualTo(OutputTail.SIZE).contains("ERROR\n", "\n99000\n");
     }

@@ -61,12 +61,6 @@ public final class CoordinatedRun {
         NOT_ALLOWED
     }
 
-    /** Whether the store lets this node use the job's keys beside its slots. */
-    private enum Access {
-        ALLOWED,
-        SLOTS_ONLY
-    }
-
     private final JobStore store;
     private final JobPlan plan;
     private final RunIdentity identity;
@@ -76,7 +70,6 @@ public final class CoordinatedRun {
     private final Shutdown shutdown;
     private final Timeline timeline;
     private final Log log = Log.of("clustercron");
-    private Access access = Access.ALLOWED;
     private long pauseCheckedAt;
     private Optional<RunReporter> reporter = Optional.empty();
 
@@ -131,9 +124,7 @@ public final class CoordinatedRun {
 
     /** Prepares the record of the run. Returns false if the command has already run under another setting for its slots. */
     private boolean openHistory() {
-        if (access == Access.SLOTS_ONLY) {
-            return true;
-        }
+
         Instant start = timeline.instant().truncatedTo(ChronoUnit.MILLIS);
         Recording recording = plan.recordingAt(start);
         JobStore.Recorder recorder = store.recorder(identity, start, plan.slot(), recording);
@@ -239,22 +230,7 @@ public final class CoordinatedRun {
     }
 
     private boolean isPaused(Retry retry) {
-        if (access == Access.SLOTS_ONLY) {
-            return false;
-        }
-        boolean isPaused;
-        try {
-            isPaused = retry.get(() -> store.isPaused(identity.job()));
-        } catch (RollcallException e) {
-            if (claim.isEmpty() || !store.allowsSlotsOnly(e)) {
-                throw e;
-            }
-            // An etcd role that was written for version 0.2.0 may allow only the slots of one job.
-            log.warn("history and pause are not available; allow the etcd user to read and write /clustercron/: "
-                    + e.getMessage());
-            access = Access.SLOTS_ONLY;
-            return false;
-        }
+        boolean isPaused = retry.get(() -> store.isPaused(identity.job()));
         if (isPaused) {
             log.info("not run: the job is paused", "job", identity.job());
         }

@@ -17,21 +17,6 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Keeps the slots, history and pauses of jobs. A method makes one attempt, and throws a {@link RollcallException} if the store
  * fails. Every method is safe to repeat after a lost response. The methods that return a handle send no request.
- *
- * <p>These limits apply while nodes of earlier releases share the store:
- *
- * <ul>
- *   <li>Nodes with a version before 0.3.0 share the slots. They ignore {@code pause} and the lock of {@code --no-overlap}, and
- *       record no history.
- *   <li>Version 0.3.0 knows only the UTC key of a slot in etcd, not the key with the local time. A job can therefore run twice
- *       if such a node has other rules for the time zone than the other nodes.
- *   <li>A run in S3 that version 0.4.0 started has no heartbeat. It is {@code lost} only when its {@code --timeout} has passed,
- *       or without that option when its slot has ended.
- *   <li>Versions before 0.5.0 do not record or read the slot of the last run, so a job can run again after any change of
- *       {@code --slot} or {@code --time-zone}. If such a version records a later run, {@code lastLostRun} and the alert miss a
- *       lost run.
- *   <li>A standby with a version before 0.6.0 exits when it sees a claim, even if the slot is then released.
- * </ul>
  */
 @NullMarked
 public interface JobStore {
@@ -70,9 +55,6 @@ public interface JobStore {
 
     /** Returns the recorder for a run. */
     Recorder recorder(RunIdentity run, Instant start, Optional<Slot> slot, Recording recording);
-
-    /** Returns true if a job with slots runs without its pause and history after {@link #isPaused} has failed in this way. */
-    boolean allowsSlotsOnly(RollcallException failure);
 
     boolean isPaused(String job);
 

@@ -45,11 +45,8 @@ public final class SlotClaim {
     /** The other run that had the slot at the last request. */
     private Optional<String> holder = Optional.empty();
 
-    public SlotClaim(JobStore store, Slot slot, RunIdentity run, Shutdown shutdown, InstantSource clock) {
-        this(store, slot, run, RetryWindow.closed(shutdown), shutdown, clock);
-    }
-
-    SlotClaim(JobStore store, Slot slot, RunIdentity run, RetryWindow window, Shutdown shutdown, InstantSource clock) {
+    public SlotClaim(
+            JobStore store, Slot slot, RunIdentity run, RetryWindow window, Shutdown shutdown, InstantSource clock) {
         this.window = window;
         this.clock = clock;
         this.store = store;

@@ -92,17 +92,10 @@ public final class CommandRunner {
     }
 
     /**
-     * Runs the command until it succeeds or no retry is left. An empty command succeeds immediately.
+     * Runs the command until it succeeds or no retry is left. An empty command succeeds immediately. The time of the preparation
+     * does not count against the timeout.
      *
      * @param mayRetry is checked immediately before each retry
-     */
-    public RunResult run(BooleanSupplier mayRetry) {
-        return run(mayRetry, Optional.empty());
-    }
-
-    /**
-     * Runs the command after a preparation, whose time does not count against the timeout.
-     *
      * @param preparation is skipped if the program is missing, because a standby waits only briefly for the release of the slot
      */
     public RunResult run(BooleanSupplier mayRetry, Optional<Runnable> preparation) {

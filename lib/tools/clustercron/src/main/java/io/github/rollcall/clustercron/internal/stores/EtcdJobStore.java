@@ -12,7 +12,6 @@ import io.github.rollcall.clustercron.internal.run.Slot;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.etcd.EtcdEntry;
 import io.github.rollcall.etcd.EtcdTransaction;
-import io.github.rollcall.etcd.internal.EtcdRefusal;
 import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.internal.Timeline;
 import java.time.Duration;
@@ -68,11 +67,6 @@ public final class EtcdJobStore implements JobStore {
     @Override
     public Recorder recorder(RunIdentity run, Instant start, Optional<Slot> slot, Recording recording) {
         return new EtcdRecorder(etcd, run, start, recording, HEARTBEAT);
-    }
-
-    @Override
-    public boolean allowsSlotsOnly(RollcallException failure) {
-        return EtcdRefusal.PERMISSION_DENIED.caused(failure);
     }
 
     @Override

@@ -35,12 +35,7 @@ public final class EtcdStoreChecks {
             if (!EtcdRefusal.PERMISSION_DENIED.caused(e)) {
                 throw e;
             }
-            Finding denied = Finding.failed(e.exit(), e.problem(), EtcdChecks.RIGHTS);
-            if (plan.slot().isPresent() && !plan.isExclusive()) {
-                list.report(PAUSE, denied.orWarning("the job runs, but ignores a pause and records no history"));
-                return;
-            }
-            list.report(PAUSE, denied);
+            list.report(PAUSE, Finding.failed(e.exit(), e.problem(), EtcdChecks.RIGHTS));
         }
         JobKeys keys = JobKeys.of(plan.job());
         EtcdChecks.write(list, Fact.of(etcd), keys.prefix());

@@ -82,11 +82,6 @@ public final class S3JobStore implements JobStore {
     }
 
     @Override
-    public boolean allowsSlotsOnly(RollcallException failure) {
-        return false;
-    }
-
-    @Override
     public boolean isPaused(String job) {
         return objects.read(location.paused(job)).isPresent();
     }
