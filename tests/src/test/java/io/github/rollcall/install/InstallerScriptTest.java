@@ -202,7 +202,7 @@ class InstallerScriptTest {
                 .isEqualTo(exit == 0);
     }
 
-    /** The installer and the Ansible role depend on the wording of this message. */
+    /** The installer depends on the wording of this message. */
     @Test
     void anUnknownOptionPreventsTheRestartOfEtcd() throws IOException {
         Files.writeString(

@@ -190,7 +190,7 @@ tool_of() {
 }
 
 # Succeeds if a restart would leave a unit of Rollcall down, and then prints the mistake. Any other result of the check may be
-# temporary. The deprecated Ansible role has the same rule.
+# temporary.
 has_usage_error() (
   service=$(systemctl show --value -p Id "$1")
   checker=/usr/local/bin/$(tool_of "$service") && grep -qs 'Rollcall command' "$checker" || exit
@@ -199,7 +199,6 @@ has_usage_error() (
   trap 'rm -f "$errors"' EXIT
   # A usage error needs no response from AWS or etcd, so a repair does not wait for a slow check.
   report=$(timeout 30 "$checker" --check-unit "$service" 2>"$errors" </dev/null)
-  # A version before 0.5.0 does not know --check-unit, and prints no report.
   [ $? = 64 ] && [ -n "$report" ] || exit
   # A member that has its data starts despite some invalid values, such as those for backups.
   [ "$service" != etcd-in-group.service ] || grep -q 'Unknown option' "$errors" || exit

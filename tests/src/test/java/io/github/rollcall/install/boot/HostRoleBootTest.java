@@ -8,12 +8,10 @@ import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner.Run;
-import io.github.rollcall.install.ManualBlocks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,6 +27,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 class HostRoleBootTest extends HostRoleScene {
     private static final String SERIAL = "serial: 1";
     private static final String UNDONE = "has undone this run's changes";
+    private static final String TOO_FEW = "Require another healthy target.*\nfatal";
     private static final String ETCD = "ETCDCTL_ENDPOINTS=http://etcd.example.com:2379";
     private static final String JOB = "CLUSTERCRON_FLEET=elb web\nCLUSTERCRON_COMMAND=/bin/true";
     private static final String TIMER = "clustercron@report.timer";
@@ -42,34 +41,72 @@ class HostRoleBootTest extends HostRoleScene {
         return unit(PRESENCE, "TARGET_GROUP={{ target }}\n" + String.join("\n", more));
     }
 
-    /** This is also the deprecated role's only scene outside {@code --all}. */
     @Test
-    void theExamplePlaybookTakesOverFromTheOldRoleAndUpgradesWithoutLosingTraffic() throws IOException {
+    void theExamplePlaybookInstallsAndUpgradesWithoutLosingTraffic() throws IOException {
         open(Ansible.DEBIAN, "elb-presence");
-        Guest old = addWebHost();
         addWebHost();
-        succeeds(
-                Files.readString(EXAMPLES.resolve("site.yml"))
-                        .replace("ELB_NAME=web", "TARGET_GROUP={{ target }}\n          OPTIONS=--take-turns"),
-                "--limit=host1",
-                "--extra-vars=rollcall_version=" + CURRENT + " rollcall_bundles_url=" + url + "/v" + CURRENT);
-        old.awaitActive(PRESENCE);
-        String process = invocations(PRESENCE).get(0);
+        addWebHost();
         String example = Files.readString(EXAMPLES.resolve("hosts.yml"))
                 .replaceFirst("(rollcall_host_version:) .*", "$1 " + CURRENT)
                 .replace("https://github.com/OWNER/REPO/releases/download", url.toString())
                 .replace("TARGET_GROUP=web", "TARGET_GROUP={{ target }}");
-        Client client = new Client();
-
-        assertThat(succeeds(example)).containsPattern("host1 +: ok=\\d+ +changed=0");
-        assertThat(invocations(PRESENCE).get(0)).isEqualTo(process);
+        succeeds(example);
         assertThat(balancer.registered()).hasSize(2);
+        Client client = new Client();
 
         assertUndone(example.replace("--take-turns", "--take-truns"), "--take-truns", version(NEXT));
 
         succeeds(example, version(NEXT));
         assertThat(variable(PRESENCE, "RELEASE")).containsExactly(NEXT, NEXT);
         assertThat(client.finish()).containsOnly(200);
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void thePlaybooksRestartAndDeployOneHostAtATime() throws IOException {
+        open(Ansible.DEBIAN, "elb-presence");
+        addWebHost();
+        addWebHost();
+        succeeds(play(web()));
+        Client client = new Client();
+
+        aRestartWaitsForEachHost();
+        aFailedDeploymentKeepsItsHostOut();
+
+        assertThat(client.finish()).containsOnly(200);
+    }
+
+    private void aRestartWaitsForEachHost() throws IOException {
+        String restart = Files.readString(EXAMPLES.resolve("restart.yml"));
+        List<String> servers = invocations("nginx");
+
+        assertThat(fails(restart, "-e", "{restart_count_healthy: echo 1}")).containsPattern(TOO_FEW);
+        assertThat(invocations("nginx")).isEqualTo(servers);
+
+        succeeds(restart);
+        assertThat(onEachHost("systemctl is-active " + PRESENCE)).containsOnly("active");
+        assertThat(invocations("nginx")).doesNotContainAnyElementsOf(servers);
+    }
+
+    private void aFailedDeploymentKeepsItsHostOut() throws IOException {
+        String deploy = Files.readString(EXAMPLES.resolve("deploy.yml"));
+        Path tasks = Files.writeString(
+                folder.resolve("release.yml"), "- shell: systemctl restart nginx\n- shell: test -e /run/repaired\n");
+        String variables = "--extra-vars={deploy_tasks: " + tasks + ", deploy_count_healthy: echo %d}";
+        List<String> servers = invocations("nginx");
+
+        assertThat(fails(deploy, variables.formatted(1))).containsPattern(TOO_FEW);
+        assertThat(balancer.registered()).hasSize(2);
+
+        fails(deploy, variables.formatted(2));
+        assertThat(invocations("nginx")).doesNotContain(servers.get(0)).contains(servers.get(1));
+        assertThat(onEachHost("systemctl is-active " + PRESENCE + " || true")).containsExactly("inactive", "active");
+        assertThat(balancer.registered()).hasSize(1);
+
+        onEachHost("touch /run/repaired");
+        succeeds(deploy, variables.formatted(2));
+        assertThat(onEachHost("systemctl is-active " + PRESENCE)).containsOnly("active");
+        assertThat(balancer.registered()).hasSize(2);
     }
 
     /** The play has no {@code serial} and no {@code --take-turns}, so only the role keeps one host in service. */
@@ -232,7 +269,7 @@ class HostRoleBootTest extends HostRoleScene {
     @ParameterizedTest
     @EnumSource
     @Tag(Tier.LONG)
-    void oneHostSwitchesRolesRunsEtcdPresenceAndBecomesAnImage(Ansible ansible) throws IOException {
+    void oneHostAnnouncesRunsEtcdPresenceAndBecomesAnImage(Ansible ansible) throws IOException {
         open(ansible, "elb-presence", "lbmanager", "etcd-presence", "clustercron");
         EtcdServer etcd = closedAfterwards(EtcdServer.start());
         vpc.expose(etcd.url(), 2379);
@@ -243,7 +280,7 @@ class HostRoleBootTest extends HostRoleScene {
         host.sh("apt-get update; apt-get install -y nginx docker.io");
 
         invalidUnitsAreRefused();
-        twoToolsSwitchFromTheOldRole(host);
+        aMissingUnitIsInstalledAgain(host);
         containersKeepTheirKeysDuringAnUpgrade(host, etcd);
 
         // An image's settings can be incomplete, because the user data completes them.
@@ -272,35 +309,14 @@ class HostRoleBootTest extends HostRoleScene {
         assertThat(state()).isEqualTo(before);
     }
 
-    /** Runs the old role's remedy for a play with two tools, and then the steps of the switch. */
-    private void twoToolsSwitchFromTheOldRole(Guest host) throws IOException {
-        String page = "examples/ansible/roles/rollcall/README.md";
-        String head = "- hosts: all\n  become: true\n  gather_subset: '!all'\n";
-        String target = "TARGET_GROUP={{ target }}";
-        Run old = start(
-                head
-                        + ManualBlocks.block(page, "roles:\n  - role: rollcall\n")
-                                .replace("TARGET_GROUP=web", target)
-                                .indent(2),
-                "--extra-vars=rollcall_version=" + CURRENT + " rollcall_bundles_url=" + url + "/v" + CURRENT);
-        assertThat(old.exit(Duration.ofMinutes(20))).as("%s", old).isZero();
-        host.awaitActive(PRESENCE);
-        host.awaitActive("lbmanager");
-        assertThat(host.sh("cat /etc/default/elb-presence-nginx /etc/default/lbmanager"))
-                .matches("TARGET_GROUP=.*\n" + ETCD + "\n");
+    private void aMissingUnitIsInstalledAgain(Guest host) throws IOException {
+        succeeds(play(unit("lbmanager", ETCD)));
+        host.sh("rm /etc/systemd/system/lbmanager-announce@.service");
 
-        assertChangesNothing(
-                head
-                        + ManualBlocks.block(page, "roles:\n  - role: rollcall_host\n")
-                                .replace("TARGET_GROUP=web", target)
-                                .indent(2),
-                version(CURRENT));
-
-        // The old role has installed only the units that its play named.
-        host.sh("test ! -e /etc/systemd/system/lbmanager-announce@.service");
         succeeds(play(unit(
                 "lbmanager-announce@nginx.service",
                 ETCD + "\nKEY=elb/" + Moto.REGION + "/" + moto.classic() + "/multiple")));
+
         host.sh("systemctl is-active lbmanager-announce@nginx");
     }
 
