@@ -43,7 +43,7 @@ record GeneratedUnit(String example, Map<String, String> values, List<String> so
             new GeneratedUnit(
                     "systemd/etcd-presence.service",
                     Map.of("@SERVICE@", "docker.service", "@DEFAULT_TTL@", "60"),
-                    List.of("start-etcd-presence.sh", "hand-over.sh", "wait-for-old-keys.sh")));
+                    List.of("hand-over.sh", "wait-for-old-keys.sh")));
 
     private static final String NOTE = "# Generated from " + InlineScript.FOLDER + ": ";
     private static final Pattern COMMAND = Pattern.compile("(?m)^Exec\\w+=.*?'[^']*'(?: sh '[^']*')?");

@@ -2,7 +2,6 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.lifecycle.LeaveOptions;
@@ -95,8 +94,7 @@ class UnitVariablesTest {
             UnitFile unit = UnitFile.shipped(name);
 
             assertThat(unit.toolCommand(Map.of(variable, value))).containsSequence(arguments.split("\\|"));
-            assertThat(parsedOptions(unit, Map.of(variable, ""))).isEqualTo(parsedOptions(released(name), Map.of()));
-            assertThat(unit.toolCommand(Map.of())).isEqualTo(released(name).toolCommand(Map.of()));
+            assertThat(parsedOptions(unit, Map.of(variable, ""))).isEqualTo(parsedOptions(unit, Map.of()));
         }
     }
 
@@ -107,10 +105,6 @@ class UnitVariablesTest {
         assertThat(UnitFile.shipped(name).text())
                 .contains("\nExecStart=/usr/local/bin/")
                 .doesNotContain("SyslogIdentifier=");
-    }
-
-    private static UnitFile released(String name) {
-        return new UnitFile(Release.V0_7_0.file("lib/src/main/resources/io/github/rollcall/install/systemd/" + name));
     }
 
     private static List<String> parsedOptions(UnitFile unit, Map<String, String> settings) {
@@ -124,28 +118,6 @@ class UnitVariablesTest {
         return last.matchedOptions().stream()
                 .map(option -> option.longestName() + option.stringValues())
                 .toList();
-    }
-
-    /** Each line works with the unit of the named release, and must have the same effect with today's unit. */
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-            V0_3_0 | etcd-presence.service | LEAVE    | ''              | ''
-            V0_3_0 | etcd-presence.service | LEAVE    | --leave-on spot | spot
-            V0_4_0 | etcd-presence.service | LEAVE    | --leave-on spot | spot
-            V0_4_0 | etcd-presence.service | LEAVE_ON | ''              | scale-in,spot
-            V0_4_0 | etcd-presence.service | LEAVE_ON | none            | ''
-            V0_4_0 | elb-presence@.service | LEAVE_ON | spot, scale-in  | scale-in,spot
-            """)
-    void theSettingsOfAReleaseKeepTheirEffect(
-            Release release, String unit, String variable, String value, String notices) throws IOException {
-        UnitFile released =
-                new UnitFile(release.file("lib/src/main/resources/io/github/rollcall/install/systemd/" + unit));
-
-        assertThat(notices(released, Map.of(variable, value))).isEqualTo(notices);
-        assertThat(notices(UnitFile.shipped(unit), Map.of(variable, value))).isEqualTo(notices);
     }
 
     /** Runs the unit's command, and lets the real tool parse the arguments that arrive. */

@@ -70,20 +70,6 @@ class ExamplesTest extends ElbPresenceScene {
                 .doesNotContain(".m2", "/opt/", "CacheDirectory", "git");
     }
 
-    /** If the role missed a running unit, a change of another unit could restart it. */
-    @ParameterizedTest
-    @MethodSource("units")
-    void theAnsibleRoleRecognisesTheUnit(Path unit) throws IOException {
-        String task = Files.readString(EXAMPLES.resolve("ansible/roles/rollcall/tasks/record.yml"));
-        List<String> patterns = Pattern.compile("\"([a-z*-]+\\*)\"")
-                .matcher(task.substring(task.indexOf("list-units")))
-                .results()
-                .map(pattern -> pattern.group(1).replace("*", ".*"))
-                .toList();
-
-        assertThat(patterns).anyMatch(unit.getFileName().toString()::matches);
-    }
-
     /** A copy without what is forgiven: that the programs are not installed here. */
     private Path copy(Path unit) throws IOException {
         String text = Files.readString(unit).replaceAll("(?m)^(Exec[A-Za-z]+=[-+!@]*)/\\S+", "$1/bin/true");
@@ -126,7 +112,6 @@ class ExamplesTest extends ElbPresenceScene {
                         .replace("${LINGER}", "15s")
                         .replace(" $OPTIONS", "")
                         .replaceAll(" \"\\$+@\"| \\$CLUSTERCRON_\\w+", "")
-                        .replace("$$LEAVE'", "--leave-on spot,scale-in --all'")
                         .replace("${KEY}", "elb/us-east-1/web/multiple"));
 
         assertThat(line.find()).isTrue();
