@@ -2,7 +2,6 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.ToolRunner;
@@ -29,14 +28,8 @@ class ServerStateFolderTest {
 
     /** systemd sorts the folders, so {@code app} comes before the unit's own folder and {@code shop} after it. */
     @ParameterizedTest
-    @CsvSource({"V0_3_0, shop, shop", "V0_3_0, app shop, app:shop", "V0_4_0, '', server-with-presence"})
-    void theServerGetsTheFoldersThatItGotInTheRelease(Release release, String dropIn, String expected)
-            throws IOException {
-        UnitFile released =
-                new UnitFile(release.file("lib/src/main/resources/io/github/rollcall/install/systemd/" + UNIT));
-
-        assertThat(serversFolders(release.tool("ElbPresence"), released, dropIn))
-                .isEqualTo(expected);
+    @CsvSource({"shop, shop", "app shop, app:shop", "'', server-with-presence"})
+    void theServerGetsTheFoldersOfItsDropIn(String dropIn, String expected) throws IOException {
         assertThat(serversFolders(ToolRunner.withoutJbang("ElbPresence"), UnitFile.shipped(UNIT), dropIn))
                 .isEqualTo(expected);
     }

@@ -41,11 +41,11 @@ class PairUpgradeBootTest extends UpgradeScene {
 
         upgrade(pair.get(0), method);
         restartNginxOnBoth();
-        assertVersion(pair.get(1), LAST.toString());
+        assertVersion(pair.get(1), LAST);
         upgrade(pair.get(1), method);
         for (Guest guest : pair) {
             guide.run(guest, method.rollback);
-            assertVersion(guest, LAST.toString());
+            assertVersion(guest, LAST);
         }
         restartNginxOnBoth();
 
@@ -57,7 +57,7 @@ class PairUpgradeBootTest extends UpgradeScene {
 
     private void bootThePair(Method method) throws Exception {
         open("upgrade.md", "web", guest -> {});
-        guide.with("OLD_VERSION", LAST.toString()).with("NEW_VERSION", ToolRunner.version());
+        guide.with("OLD_VERSION", LAST).with("NEW_VERSION", ToolRunner.version());
         provideTheLastReleaseOnGitHub(publishTheLastRelease());
         release("elb-presence");
         releaseThePackage();
@@ -76,7 +76,7 @@ class PairUpgradeBootTest extends UpgradeScene {
                     .formatted(LAST, GitHubStandIn.REPOSITORY, method.install));
             guest.sh("printf 'TARGET_GROUP=web\\nOPTIONS=--take-turns\\n' >/etc/default/elb-presence-nginx");
             guest.sh("systemctl enable --now " + WebScene.UNIT);
-            assertVersion(guest, LAST.toString());
+            assertVersion(guest, LAST);
         }
     }
 

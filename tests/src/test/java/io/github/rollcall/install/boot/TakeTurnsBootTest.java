@@ -2,7 +2,6 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.Tier;
 import java.io.IOException;
@@ -42,14 +41,13 @@ class TakeTurnsBootTest extends TurnScene {
 
     @Test
     @Tag(Tier.LONG)
-    void theCheckWarnsAboutAUnitOfTheLastRelease() throws IOException {
+    void theCheckWarnsAboutAUnitWithoutItsStopCommands() throws IOException {
         Guest guest = boot("192.0.2.10", WebScene.UNIT, "nginx").guest();
         String check = "elb-presence --check-unit " + WebScene.UNIT + " || true";
         assertThat(guest.sh(check)).contains("only a restart waits for its turn");
 
-        String old =
-                Release.V0_10_0.file("lib/src/main/resources/io/github/rollcall/install/systemd/elb-presence@.service");
-        guest.sh("cat >/etc/systemd/system/elb-presence@.service <<'UNIT'\n" + old + "UNIT\nsystemctl daemon-reload");
+        guest.sh("printf '[Service]\\nExecStop=\\n' >/etc/systemd/system/" + WebScene.UNIT
+                + ".service.d/stop.conf; systemctl daemon-reload");
 
         assertThat(guest.sh(check)).contains("cannot tell a restart from a stop");
     }

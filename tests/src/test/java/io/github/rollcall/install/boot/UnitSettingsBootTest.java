@@ -2,7 +2,7 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.install.UnitFile;
 import java.io.IOException;
 import java.util.List;
@@ -77,7 +77,8 @@ class UnitSettingsBootTest extends BootScene {
             guest.write("/root/current/" + file, UnitFile.shipped(file).text())
                     .write(
                             "/root/released/" + file,
-                            Release.V0_7_0.file("lib/src/main/resources/io/github/rollcall/install/systemd/" + file));
+                            PreviousRelease.file(
+                                    "lib/install/src/main/resources/io/github/rollcall/install/systemd/" + file));
         }
         for (String tool : List.of("elb-presence", "lbmanager", "etcd-aws-cluster")) {
             guest.program("/usr/local/bin/" + tool, RECORDER);

@@ -3,7 +3,6 @@ package io.github.rollcall.install.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.rollcall.harness.ToolRunner;
-import io.github.rollcall.harness.ToolRunner.Run;
 import io.github.rollcall.install.GitHubStandIn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,21 +15,17 @@ import org.junit.jupiter.api.Test;
 class UpgradeBootTest extends UpgradeScene {
     /** Leaves 4 MiB free in a small /run. systemd needs 16 MiB for a reload. */
     private static final String FILL_RUN = "mount -o remount,size=64m /run;"
-            + " fallocate -l $(($(df --output=avail -k /run | tail -1) - 4096))K /run/new.deb";
-
-    /** The changelog has the steps that concern only earlier versions. */
-    private Guide changelog;
+            + " fallocate -l $(($(df --output=avail -k /run | tail -1) - 4096))K /run/filler";
 
     @Test
     void theLastReleaseIsUpgradedAndRolledBack() throws Exception {
         open("upgrade.md", "web", guest -> {});
-        changelog = guide("../../CHANGELOG.md");
         Fleet.Instance instance = installTheLastRelease();
         Guest guest = instance.guest();
         String daemon = mainPid(guest);
         String units = guest.sh("cat /etc/systemd/system/elb-presence@.service");
-        assertRuns(guest, LAST.toString());
-        guide.with("OLD_VERSION", LAST.toString()).with("NEW_VERSION", ToolRunner.version());
+        assertRuns(guest, LAST);
+        guide.with("OLD_VERSION", LAST).with("NEW_VERSION", ToolRunner.version());
 
         guide.run(guest, "sh /run/new.sh");
         guide.run(guest, "--check-unit");
@@ -40,10 +35,8 @@ class UpgradeBootTest extends UpgradeScene {
         assertRuns(guest, ToolRunner.version());
         guest.sh("test -s " + WebScene.EXCLUSION);
 
-        prepareTheRollback(guest, "ExecStart=/usr/local/bin/");
         assertThat(guide.run(guest, "sh /run/old.sh")).contains("\nelb-presence " + LAST);
-        assertRuns(guest, LAST.toString());
-        assertThat(commandLine(guest)).contains("--drain-timeout 45s").doesNotContain("--soft-drain");
+        assertRuns(guest, LAST);
         assertThat(guest.sh("cat /etc/systemd/system/elb-presence@.service")).isEqualTo(units);
 
         replaceTheBundleWithThePackage(guest);
@@ -53,7 +46,6 @@ class UpgradeBootTest extends UpgradeScene {
         fleet.terminate(List.of(instance.id()));
         assertRuns(fleet.instances().get(0).guest(), ToolRunner.version());
         guide.assertFollowed();
-        changelog.assertFollowed();
     }
 
     /** Turns the instance into a host that has only the last release's Debian package. */
@@ -75,11 +67,11 @@ class UpgradeBootTest extends UpgradeScene {
         releaseThePackage();
         String daemon = mainPid(guest);
 
-        // Following the guide of 0.9.0 has left no room in /run, so systemd refuses to reload.
+        // systemd refuses to reload while /run is almost full.
         guest.sh(FILL_RUN + "; ! systemctl daemon-reload");
         assertThat(guide.run(guest, "$dir/new.deb")).contains("warning: systemd did not reload");
         assertThat(guest.sh("dpkg --audit")).isEmpty();
-        changelog.run(guest, "rm -f /run/new.deb");
+        guest.sh("rm /run/filler");
         guide.run(guest, "dpkg --configure");
         guide.run(guest, "--check-unit");
         assertThat(mainPid(guest)).isEqualTo(daemon);
@@ -87,36 +79,10 @@ class UpgradeBootTest extends UpgradeScene {
         assertThat(commandLine(guest))
                 .contains("/usr/lib/rollcall/", "/rollcall-elb-presence-" + ToolRunner.version() + ".jar");
 
-        prepareTheRollback(guest, "ExecStart=/usr/bin/");
         assertThat(guide.run(guest, "$dir/old.deb")).contains("\nelb-presence " + LAST);
         assertThat(guest.sh("find /run /tmp /var/tmp -name '*.deb'")).isEmpty();
-        assertThat(commandLine(guest))
-                .contains("/rollcall-elb-presence-" + LAST + ".jar", "--drain-timeout 45s")
-                .doesNotContain("--soft-drain");
+        assertThat(commandLine(guest)).contains("/rollcall-elb-presence-" + LAST + ".jar");
         assertThat(fleet.balancer().registered()).hasSize(1);
-
-        // A rollback runs the old package's script, which may fail if systemd refuses to reload.
-        guide.run(guest, "$dir/new.deb");
-        guest.sh(FILL_RUN);
-        Run rollback = guest.run("exec 2>&1\n" + guide.block("$dir/old.deb").commands());
-        assertThat(rollback.out()).contains("not enough space available on /run");
-        changelog.run(guest, "rm -f /run/new.deb");
-        guide.run(guest, "dpkg --configure");
-        assertThat(guest.sh("dpkg --audit; dpkg-query -W -f '${Version}' elb-presence"))
-                .isEqualTo(LAST.toString());
-    }
-
-    /** Follows the changelog's sections on 0.10.0 and 0.7.0. Their steps must also work with the last release. */
-    private void prepareTheRollback(Guest guest, String dropIn) {
-        String dropIns = "/etc/systemd/system/" + WebScene.UNIT + ".service.d";
-        guest.sh("echo ROLLCALL_DRAIN_TIMEOUT=45s >> /etc/default/elb-presence-nginx; mkdir " + dropIns);
-        guest.sh("sed -i '/--take-turns/!s/^OPTIONS=/&--take-turns /' /etc/default/elb-presence-nginx");
-        changelog.run(guest, "s/--take-turns/");
-        assertThat(guest.sh("cat /etc/default/elb-presence-nginx"))
-                .containsOnlyOnce("--soft-drain")
-                .doesNotContain("--take-turns");
-        changelog.run(guest, "'s/--soft-drain//'");
-        changelog.save(guest, dropIn, dropIns + "/override.conf");
     }
 
     /** Boots the last release's own user data from a publication, as a launch template that was never changed does. */

@@ -2,7 +2,7 @@ package io.github.rollcall.install.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -20,7 +20,7 @@ import java.util.Map;
 
 /** A reader of the upgrade guide, who starts with the last release's own bundles or packages. */
 abstract class UpgradeScene extends GuideScene {
-    static final Release LAST = Release.newest();
+    static final String LAST = PreviousRelease.VERSION;
 
     private static final Map<String, String> SCRIPTS =
             Map.of("elb-presence", "ElbPresence", "etcd-presence", "EtcdPresence", "lbmanager", "LbManager");
@@ -32,7 +32,8 @@ abstract class UpgradeScene extends GuideScene {
     }
 
     Path publishTheLastRelease(List<String> tools) throws Exception {
-        Path checkout = LAST.export(folder.resolve("release"));
+        PreviousRelease.library();
+        Path checkout = PreviousRelease.export(folder.resolve("release"));
         for (String tool : tools) {
             Run copy = ToolRunner.command(
                             "cp",
@@ -52,17 +53,12 @@ abstract class UpgradeScene extends GuideScene {
         Files.copy(deb, github.release(Maintainer.TAG).resolve(deb.getFileName()));
     }
 
-    /** Releases before 0.6.0 have no installer and no user data, so this version's recipes are filled in for the old bundle. */
+    /** Provides the last release with its own bundles and user data. */
     void provideTheLastReleaseOnGitHub(Path checkout) throws IOException {
         Path files = Files.createDirectory(github.release("v" + LAST));
-        Run copy = ToolRunner.command(
-                        "sh", "-ec", "cp -r \"$0/examples/cloud-init\" examples; cp \"$1\"/*[-_]$2[-_]* \"$3\"")
-                .args(
-                        ToolRunner.root().toString(),
-                        site.resolve("bundles").toString(),
-                        LAST.toString(),
-                        files.toString())
-                .start(checkout, "");
+        Run copy = ToolRunner.command("sh", "-ec", "cp \"$0\"/*[-_]$1[-_]* \"$2\"")
+                .args(site.resolve("bundles").toString(), LAST, files.toString())
+                .run();
         assertThat(copy.exit()).as("%s", copy).isZero();
         String address = "https://github.com/" + GitHubStandIn.REPOSITORY + "/releases/download/v" + LAST;
         new Publisher(checkout, Servers.repository(), (missing, to) -> {}).completeRelease(files, address, address);
