@@ -296,10 +296,6 @@ class InstallTest {
 
     @Test
     void anUpgradeIsAtomicAlsoWhereOthersWereKilled() throws IOException {
-        // As 0.1.0 has left it.
-        Files.writeString(
-                Files.createDirectories(bin(folder)).resolve("one"),
-                "#!/bin/sh\n# An installed Rollcall command: one\n");
         assertThat(installSmall("one").exit()).isZero();
         Path tool = versions(folder, "one");
         Path command = bin(folder).resolve("one");

@@ -11,8 +11,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * A program that writes a tool's completion for bash, and prints the help of each subcommand. It runs on the tool's class path, which
- * can be that of an earlier release, so it uses only public classes.
+ * A program that writes a tool's completion for bash, and prints the help of each subcommand. It runs on the tool's class path, beside
+ * the tool's own library, so it uses only public classes.
  */
 @NullMarked
 final class CommandDescriber {

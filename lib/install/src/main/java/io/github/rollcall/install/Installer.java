@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
  * that run from it; a copy of this that is killed leaves nothing that counts.
  */
 public final class Installer {
-    /** In all commands, also those of 0.1.0. */
     private static final String MARK = "An installed Rollcall command";
 
     /** In a version's folder, this file names the library folder of the version before it, if that was another folder. */
@@ -80,7 +79,6 @@ public final class Installer {
         Optional<Path> obsoleteLib;
         try (FileChannel lock = lock(lib)) {
             Path replacedLib = libInUse(tool);
-            boolean replacesSharedJars = SharedJarStore.libOf(launcher(tool)).isPresent();
             obsoleteLib = previousLib(tool).filter(folder -> !isSame(folder, lib) && !isSame(folder, replacedLib));
             // An archive of JDK 17 is for the jars' real path.
             Path versions = Folders.make(lib.resolve(versions(tool))).toRealPath();
@@ -106,10 +104,6 @@ public final class Installer {
                         Folders.delete(version);
                     }
                 }
-            }
-            // Daemons may still run from the version that was just replaced.
-            if (!replacesSharedJars || !isSame(replacedLib, lib)) {
-                new SharedJarStore(lib).remove(bin.resolve(tool));
             }
         }
         if (obsoleteLib.isPresent()) {
@@ -139,7 +133,7 @@ public final class Installer {
                     Files.deleteIfExists(place(file));
                     Files.deleteIfExists(Folders.next(place(file)));
                 }
-                deleteVersionsLocked(tool, libInUse);
+                Folders.delete(libInUse.resolve(versions(tool)));
             }
         }
         if (!isSame(lib, libInUse)) {
@@ -155,21 +149,16 @@ public final class Installer {
     }
 
     private boolean hasVersions(String tool, Path folder) {
-        return Files.exists(folder.resolve(versions(tool))) || new SharedJarStore(folder).contains(bin.resolve(tool));
+        return Files.exists(folder.resolve(versions(tool)));
     }
 
-    /** Deletes all that a library folder holds for a command, in the current layout and in the layout of 0.1.0. */
+    /** Deletes all that a library folder holds for a command. */
     private void deleteVersions(String tool, Path folder) throws IOException {
         if (hasVersions(tool, folder)) {
             try (FileChannel lock = lock(folder)) {
-                deleteVersionsLocked(tool, folder);
+                Folders.delete(folder.resolve(versions(tool)));
             }
         }
-    }
-
-    private void deleteVersionsLocked(String tool, Path folder) throws IOException {
-        Folders.delete(folder.resolve(versions(tool)));
-        new SharedJarStore(folder).remove(bin.resolve(tool));
     }
 
     /** The name of the folder of a command's versions; two of one name in two folders have two. */
@@ -211,10 +200,9 @@ public final class Installer {
                 : "";
     }
 
-    /** Returns the library folder that the installed command runs from, whichever release installed it. */
+    /** Returns the library folder that the installed command runs from. */
     private Path libInUse(String tool) throws IOException {
-        Path versions = current(tool).getParent();
-        return SharedJarStore.libOf(launcher(tool)).orElse(versions.getParent());
+        return current(tool).getParent().getParent();
     }
 
     /** Returns the library folder of the version before the installed one, if that was another folder. */

@@ -1,6 +1,5 @@
 package io.github.rollcall.install;
 
-import io.github.rollcall.tool.CallerEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -8,15 +7,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes the command of a {@link ToolFolder}: a shell script that replaces itself with the JVM. */
 @NullMarked
 final class Launcher {
-    private static final String ENVIRONMENT_CLASS =
-            CallerEnvironment.class.getName().replace('.', '/') + ".class";
-
     /** The launcher passes these options through {@code fit_heap}, so that the user's heap sizes take precedence. */
     private static final Predicate<String> HEAP_SIZE =
             Pattern.compile("-Xm[snx]\\w+").asMatchPredicate();
@@ -60,8 +55,6 @@ final class Launcher {
                 tool,
                 "# @FUNCTIONS@",
                 Folders.resource("caller-environment.sh").strip(),
-                "# @ISOLATION@",
-                restoresEnvironment(command) ? "hide_java_options\nrecord_environment" : "",
                 "@SELF@",
                 self,
                 "@JARS@",
@@ -73,20 +66,6 @@ final class Launcher {
                 "@MAIN@",
                 quoted(command.mainClass()));
         Folders.write(file, Templates.fill("launcher.sh", values));
-    }
-
-    /** Returns false for a tool of 0.2.0 or earlier, which would not pass the hidden Java options on to its command. */
-    private static boolean restoresEnvironment(JavaCommand command) throws IOException {
-        for (Path jar : command.jars()) {
-            if (jar.getFileName().toString().startsWith("rollcall-")) {
-                try (ZipFile library = new ZipFile(jar.toFile())) {
-                    if (library.getEntry(ENVIRONMENT_CLASS) != null) {
-                        return true;
-                    }
-                }
-            }
-        }
-        return false;
     }
 
     /** Quotes a word for a shell, and replaces the folder in it with {@code $here}. */

@@ -17,7 +17,8 @@ jars="@JARS@"
 IFS=:
 for jar in $jars; do [ -r "$jar" ] || fail "cannot read $jar: install @TOOL@ again"; done
 unset IFS
-# @ISOLATION@
+hide_java_options
+record_environment
 java=$here/runtime/bin/java
 if [ ! -x "$java" ]; then
   java=${JAVA_HOME:+$JAVA_HOME/bin/java}

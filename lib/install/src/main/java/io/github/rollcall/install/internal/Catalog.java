@@ -78,12 +78,9 @@ public final class Catalog {
         }
     }
 
-    /** Sets the default of {@code install --from}. Releases before 0.14.0 ignore this property. */
+    /** Sets the default of {@code install --from}. */
     public void installFrom(String catalog) {
         JsonObject install = aliases.getAsJsonObject("install");
-        if (install == null) {
-            return;
-        }
         if (!install.has("properties")) {
             install.add("properties", new JsonObject());
         }
