@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
         header = "Publishes the tools as a JBang catalog, to a folder or a git branch.",
         description = {
             "",
-            "Writes the catalog, the scripts and a Maven repository with the library, including earlier releases. A folder"
+            "Writes the catalog, the scripts and a Maven repository with the library. A folder"
                     + " also gets bundles, their installer, cloud-init files and an index page, for any static web server."
-                    + " Run it again to publish a newer version.",
+                    + " Run it again to publish a newer version beside the earlier ones.",
             ""
         },
         exitCodeList = {
@@ -93,8 +93,8 @@ class Publish extends Tool {
         String checkout = System.getenv("ROLLCALL_HOME");
         String repository = System.getenv("JBANG_REPO");
         check(checkout != null && repository != null, "no checkout to publish: run ./jbang publish in a checkout");
-        Publisher publisher = new Publisher(Path.of(checkout), Path.of(repository), new Bundle(checkout, false)::make)
-                .withEarlierReleases();
+        Publisher publisher =
+                new Publisher(Path.of(checkout), Path.of(repository), new Bundle(checkout, false)::make).withJavadoc();
         if (to != null) {
             publisher.withBundlesOf(tools).publish(to, url);
         } else if (release != null) {

@@ -6,7 +6,6 @@
 
 import io.github.rollcall.script.Rollcall;
 import io.github.rollcall.script.ScriptShell;
-import io.github.rollcall.tool.RollcallException;
 import io.github.rollcall.tool.Tool;
 import java.util.List;
 import java.util.Map;
@@ -64,16 +63,9 @@ class Shell extends Tool {
         return ScriptShell.run(script);
     }
 
-    /** ./jbang also compiles this file against earlier releases. Those that reject --profile would ignore the property. */
     private static void select(String name, @Nullable String value) {
         if (value == null) {
             return;
-        }
-        try {
-            Rollcall.open(Map.of(), "--profile=default").close();
-        } catch (RollcallException e) {
-            throw usage(
-                    "this release of Rollcall does not support --" + name + "; set AWS_PROFILE or AWS_REGION instead");
         }
         // This rejects an invalid value before the script starts.
         Rollcall.open(Map.of(), "--" + name + "=" + value).close();

@@ -131,10 +131,8 @@ jobs:
       contents: write
       id-token: write
     steps:
-      # The libraries of earlier releases are built from the history.
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-java@v6
         with:

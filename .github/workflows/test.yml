@@ -71,7 +71,7 @@ jobs:
           python3 -m venv /opt/awscli
           /opt/awscli/bin/pip install awscli
           ln -s /opt/awscli/bin/aws /usr/local/bin/aws
-      # The earlier releases are built from the git history.
+      # The previous release is built from the git history.
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0

@@ -35,8 +35,6 @@ qualify() {
           if [ -f "$arg" ]; then
             builds=1
             files+=("$arg")
-          elif [[ $arg = *@*.json ]] && [ -f "${arg#*@}" ]; then
-            add_catalog_scripts "${arg#*@}"
           fi
           [ -n "$after_option" ] || searching=
           after_option=

@@ -1,15 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The parts of ./jbang share their variables.
 # Looks up tools and scripts in JBang catalogs.
 
-# Adds the scripts of a local catalog to the array files.
-add_catalog_scripts() {
-  local script
-  while read -r script; do
-    [[ $script = /* ]] || script=$(dirname "$1")/$script
-    [ ! -f "$script" ] || files+=("$script")
-  done < <(grep -oE '"script-ref" *: *"[^"]+"' "$1" | cut -d'"' -f4)
-}
-
 # Prints the script of one of this checkout's aliases.
 script_of() {
   sed -n "/^    \"$1\": {/{n;s/.*\"script-ref\": \"\(.*\)\".*/\1/p;}" "$here/jbang-catalog.json"

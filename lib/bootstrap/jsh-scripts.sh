@@ -1,26 +1,17 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The parts of ./jbang share their variables.
 # Decides whether Rollcall's shell runs a .jsh script.
 
-# Succeeds if the file is a .jsh script for Rollcall's shell that needs nothing but its //DEPS from JBang. Sets shell to the
-# alias, or to the shell's script for the earlier release that the file requires.
+# Succeeds if the file is a .jsh script for Rollcall's shell that needs nothing but its //DEPS from JBang.
 suits_shell() {
   local pinned
   [[ $1 = *.jsh ]] && [ -f "$1" ] || return 1
   ! grep -E '^(//(SOURCES|FILES|REPOS|JAVA_OPTIONS|RUNTIME_OPTIONS) |[[:space:]]*/[a-z])' -- "$1" |
     grep -qv '^[[:space:]]*/exit' || return 1
-  shell=shell
   pinned=$(sed -nE 's#^//DEPS +io\.github\.rollcall:rollcall[a-z-]*:([0-9][0-9A-Za-z.-]*)[[:space:]]*$#\1#p' <"$1" | tail -n 1)
   case $pinned in
     "$(version)") ;;
-    # These releases have no shell.
-    0.[123].*) return 1 ;;
     '') uses_shell "$1" ;;
-    *)
-      shell=$cache/shell-$pinned/Shell.java
-      { mkdir -p "${shell%/*}" && sed "/^\/\/DEPS/s/:$(version)/:$pinned/" "$here/scripts/Shell.java" >"$shell.$$" &&
-        mv -f "$shell.$$" "$shell"; } || [ -f "$shell" ] ||
-        fail "cannot write to $cache: set XDG_CACHE_HOME to a folder that can be written to" 78
-      ;;
+    *) refuse_version "$pinned" ;;
   esac
 }
 

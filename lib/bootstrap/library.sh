@@ -55,9 +55,7 @@ build_source_jars() {
     pack "$new/$artifact-sources.jar" "$new/$folder/src/main/java" .
     cp -R "$new/$folder/src/main/java/." "$new/all-sources"
   done < <(modules "$new")
-  # Up to 0.12.0, the library is one module.
-  if [ -d "$new/lib/src" ]; then folder=lib/src/main/java; else folder=all-sources; fi
-  pack "$new/rollcall-sources.jar" "$new/$folder" .
+  pack "$new/rollcall-sources.jar" "$new/all-sources" .
 }
 
 # Builds the jars from the sources in the folder $new. The argument is the commit.

@@ -20,15 +20,13 @@ public final class Library {
         return modules(ToolRunner.root());
     }
 
-    /** Returns the folders of a checkout's modules that have classes of their own. Up to 0.12.0, {@code lib} is the only one. */
+    /** Returns the folders of a checkout's modules that have classes of their own. */
     public static List<Path> modules(Path checkout) {
         Path lib = checkout.resolve("lib");
         try {
-            List<Path> modules = Stream.concat(
-                            Stream.of(lib),
-                            MODULE.matcher(Files.readString(lib.resolve("pom.xml")))
-                                    .results()
-                                    .map(module -> lib.resolve(module.group(1))))
+            List<Path> modules = MODULE.matcher(Files.readString(lib.resolve("pom.xml")))
+                    .results()
+                    .map(module -> lib.resolve(module.group(1)))
                     .filter(module -> Files.isDirectory(module.resolve("src/main/java")))
                     .toList();
             if (modules.isEmpty()) {
@@ -70,10 +68,7 @@ public final class Library {
         return files;
     }
 
-    /**
-     * Copies what {@code ./jbang} needs from this checkout into an existing folder, together with the given further paths. The copy
-     * lists only the {@link TestedReleases}, because a publication builds each release of that list.
-     */
+    /** Copies what {@code ./jbang} needs from this checkout into an existing folder, together with the given further paths. */
     public static void copyCheckout(Path to, String... more) {
         ToolRunner.Run copy = ToolRunner.command("bash", "-o", "pipefail", "-c")
                 .args("tar -cf - --exclude=target \"$@\" | tar -xf - -C \"$0\"", to.toString())
@@ -82,11 +77,6 @@ public final class Library {
                 .start(ToolRunner.root(), "");
         if (copy.exit() != 0) {
             throw new IllegalStateException(copy.toString());
-        }
-        try {
-            Files.write(to.resolve("lib/releases"), TestedReleases.lines());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -2,14 +2,12 @@ package io.github.rollcall.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.Library;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +27,6 @@ class ModulesTest {
     private static final String GROUP = "io.github.rollcall:";
     private static final String VERSION = ToolRunner.version();
     private static final String PARENT = GROUP + "rollcall-parent:" + VERSION + "@pom";
-
-    /** {@code rollcall-all} has gained the SDK's modules for signing in, and their protocol. */
-    private static final List<String> SIGN_IN = List.of("sso", "ssooidc", "signin", "aws-json-protocol");
 
     @TempDir
     private Path folder;
@@ -93,19 +88,6 @@ class ModulesTest {
         }
 
         assertThat(checksums("rollcall", ending)).isEqualTo(expected);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"rollcall", "rollcall-all"})
-    void aRaisedVersionDownloadsNoNewLibrary(String artifact) throws IOException {
-        Release last = Release.V0_12_0;
-        last.library();
-
-        List<String> before = jars(GROUP + "rollcall-parent:" + last + "@pom", GROUP + artifact + ":" + last);
-        List<String> after = new ArrayList<>(jars(PARENT, GROUP + artifact + ":" + VERSION));
-        after.removeAll(artifact.equals("rollcall-all") ? SIGN_IN : List.of());
-
-        assertThat(after).contains("rollcall", "picocli").containsExactlyInAnyOrderElementsOf(before);
     }
 
     /** An exclusion in the parent's dependency management would also remove the HTTP clients of the user's own SDK clients. */

@@ -250,7 +250,7 @@ class PackagesTest {
                 .and()
                 .haveNameNotMatching(".*Options(\\$.*)?")
                 .and()
-                // This class also describes tools of earlier releases, so it cannot be in their core module.
+                // This class runs beside a tool's own library, which can have another version.
                 .doNotHaveSimpleName("CommandDescriber")
                 .should()
                 .dependOnClassesThat()

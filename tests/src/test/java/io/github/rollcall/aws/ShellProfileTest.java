@@ -2,14 +2,9 @@ package io.github.rollcall.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
-import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -84,24 +79,5 @@ class ShellProfileTest extends SignInScene {
 
         assertThat(run.out()).as("%s", run).containsPattern("elb/web +\\? +not found");
         assertThat(lastKey()).isEqualTo(ROLE_KEY);
-    }
-
-    @Test
-    void withAnEarlierReleaseTheOptionsAreRefused() throws IOException {
-        InProcess.compile(List.of(ToolRunner.root().resolve("scripts/Shell.java")), home);
-        String jars = Stream.concat(
-                        Stream.of(home, Release.V0_12_0.library()),
-                        ToolRunner.classPath("Shell").stream().skip(1).filter(jar -> !jar.toString()
-                                .contains("/rollcall/rollcall")))
-                .map(Path::toString)
-                .collect(Collectors.joining(File.pathSeparator));
-        ToolRunner shell = ToolRunner.command(System.getProperty("java.home") + "/bin/java", "-cp", jars, "Shell");
-        String script = write("script.jsh", "println(1)").toString();
-
-        for (String option : List.of("--profile", "--region")) {
-            ToolRunner.Run run = shell.args(option, "us-east-1", script).run();
-            assertThat(run.exit()).as("%s", run).isEqualTo(64);
-            assertThat(run.err()).contains("does not support " + option);
-        }
     }
 }

@@ -35,9 +35,9 @@ final class CodeFiles {
                 .toList();
     }
 
-    /** Returns the path that a file had before the library was split into modules. */
-    static String withoutModule(String file) {
-        return file.replaceFirst("^lib/.*/src/main/", "lib/src/main/");
+    /** Returns a file's path without the module and the package, which can change while the file stays exempt. */
+    static String withoutPlace(String file) {
+        return file.replaceFirst("^(lib|tests)/.*src/(main|test)/(java|resources)/.*/", "$1/$2/$3/");
     }
 
     /** Returns the new Java files of the library, the scripts and the examples. */

@@ -2,8 +2,8 @@ package io.github.rollcall.checks;
 
 import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
@@ -101,12 +101,12 @@ class NewCodeTest {
     }
 
     @Test
-    void onlyFilesOfTheLastReleaseAreExempt() throws IOException {
-        Run released = git("ls-tree", "-r", "--name-only", Release.V0_2_0.commit());
+    void onlyFilesFromBeforeTheChecksAreExempt() throws IOException {
+        Run released = git("ls-tree", "-r", "--name-only", checksBegan());
 
         assertThat(CodeFiles.exempt())
-                .map(CodeFiles::withoutModule)
-                .isSubsetOf(released.out().lines().toList());
+                .map(CodeFiles::withoutPlace)
+                .isSubsetOf(released.out().lines().map(CodeFiles::withoutPlace).toList());
     }
 
     @Test
@@ -116,11 +116,11 @@ class NewCodeTest {
                 "--format=tformat:commit",
                 "--patch",
                 "--unified=0",
-                Release.V0_2_0.commit() + "..HEAD",
+                checksBegan() + "..HEAD",
                 "--",
                 CodeFiles.EXEMPT.toString());
 
-        // A commit that moves a file to a module deletes its line and adds another.
+        // A commit that moves a file deletes its line and adds another.
         Set<String> deleted = new HashSet<>();
         for (String commit : history.out().split("(?m)^commit$", -1)) {
             Set<String> added = changedLines(commit, "+");
@@ -128,13 +128,25 @@ class NewCodeTest {
         }
 
         assertThat(deleted).isNotEmpty();
-        assertThat(CodeFiles.exempt()).map(CodeFiles::withoutModule).doesNotContainAnyElementsOf(deleted);
+        assertThat(CodeFiles.exempt()).map(CodeFiles::withoutPlace).doesNotContainAnyElementsOf(deleted);
+    }
+
+    /** Returns the last commit without the checks. Skips the calling test in a copy without git history. */
+    private static String checksBegan() {
+        String commit = "1c1189c9";
+        assumeTrue(
+                ToolRunner.command("git", "-C", ToolRunner.root().toString(), "cat-file", "-e", commit)
+                                .run()
+                                .exit()
+                        == 0,
+                "this copy has no git history");
+        return commit;
     }
 
     private static Set<String> changedLines(String patch, String sign) {
         return patch.lines()
                 .filter(line -> line.startsWith(sign) && !line.startsWith(sign + sign))
-                .map(line -> CodeFiles.withoutModule(line.substring(1)))
+                .map(line -> CodeFiles.withoutPlace(line.substring(1)))
                 .collect(Collectors.toSet());
     }
 

@@ -2,11 +2,13 @@ package io.github.rollcall.compatibility;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,6 +20,9 @@ final class Interfaces {
     private static final List<String> ROUTES = List.of(
             "/", "/events", "/status.json", "/metrics", "/metrics/", "/healthz", "/healthz/", "/readyz", "/readyz/");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+
+    /** The record of the previous release's interfaces. */
+    static final Path PREVIOUS = ToolRunner.root().resolve("tests/src/test/resources/previous-interfaces.txt");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final SortedSet<String> lines = new TreeSet<>();
@@ -36,7 +41,7 @@ final class Interfaces {
                 lines.add(tool + " " + name + " option " + option);
             });
         });
-        // Release 0.1.0 models subcommands as the values of an enum parameter.
+        // clustercron models the kinds of fleets as the values of an enum parameter.
         command.positionalParameters().stream()
                 .filter(parameter -> parameter.type().isEnum())
                 .flatMap(parameter -> List.of(parameter.type().getEnumConstants()).stream())

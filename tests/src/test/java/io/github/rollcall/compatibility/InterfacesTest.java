@@ -9,6 +9,7 @@ import io.github.rollcall.harness.EtcdLab;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.ToolRunner;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedSet;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Checks that every option, subcommand, metric, route and JSON field that a release had still exists. */
+/** Checks that every option, subcommand, metric, route and JSON field that the previous release had still exists. */
 @Order(3)
 class InterfacesTest {
     private static final String COMMAND_LINE = ".* (option|subcommand) .*";
@@ -78,13 +79,12 @@ class InterfacesTest {
         }
     }
 
-    @Test
-    void everyReleaseIsRecorded() {
-        assertThat(Release.values())
-                .allSatisfy(release -> assertThat(release.recorded()).isNotEmptyDirectory());
-    }
-
     private static SortedSet<String> released() throws IOException {
-        return new TreeSet<>(ReleasedInterfaces.read().keySet());
+        SortedSet<String> released = new TreeSet<>(Files.readAllLines(Interfaces.PREVIOUS));
+        assertThat(released)
+                .as("each break is an interface of the previous release")
+                .containsAll(Breaks.ofTools());
+        released.removeAll(Breaks.ofTools());
+        return released;
     }
 }

@@ -41,7 +41,7 @@ class LibraryApiTest {
 
     @Test
     void noPublicMemberOfTheLastReleaseIsRemovedOrChanged() throws Exception {
-        Path release = Release.newest().export(folder.resolve("release"));
+        Path release = PreviousRelease.export(folder.resolve("release"));
         Path before = compiled("before", Library.sources(release));
 
         assertThat(incompatibilities(before, library())).isEmpty();
@@ -49,7 +49,7 @@ class LibraryApiTest {
 
     @Test
     void theScriptsOfTheLastReleaseCompileWithThisLibrary() throws IOException {
-        Path release = Release.newest().export(folder.resolve("release"));
+        Path release = PreviousRelease.export(folder.resolve("release"));
         List<Path> scripts = new ArrayList<>(sources(release.resolve("scripts")));
         scripts.addAll(sources(release.resolve("examples/operator")));
 

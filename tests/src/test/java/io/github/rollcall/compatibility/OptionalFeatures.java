@@ -16,7 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Runs the opt-in features that releases from 0.3.0 on have: job history, pauses, announced containers, backups and the watch. */
+/** Runs the opt-in features: job history, pauses, announced containers, backups and the watch. */
 final class OptionalFeatures implements AutoCloseable {
     static final String INSTANCE = "i-0123456789abcdef0";
     static final String DATA = "/data/greeting";

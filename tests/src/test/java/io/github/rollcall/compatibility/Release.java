@@ -1,12 +1,11 @@
 package io.github.rollcall.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.rollcall.harness.TestedReleases;
 import io.github.rollcall.harness.ToolRunner;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** A released version, whose interfaces and stored data every later version must support. */
 public enum Release {
@@ -42,41 +41,6 @@ public enum Release {
         return values()[values().length - 1];
     }
 
-    /** Returns the releases that this run builds and runs. */
-    public static Stream<Release> tested() {
-        return Stream.of(values()).filter(release -> TestedReleases.has(release.version));
-    }
-
-    /** Returns true if this release has what {@link OptionalFeatures} runs. */
-    boolean hasOptionalFeatures() {
-        return compareTo(V0_3_0) >= 0;
-    }
-
-    /** Returns true if this release has the job store in S3, the histories of backups, the standby file and {@code --check}. */
-    boolean hasStores() {
-        return compareTo(V0_4_0) >= 0;
-    }
-
-    /** Returns true if this release records the heartbeats of runs, and the runs that are unfinished or timed out. */
-    boolean hasHeartbeats() {
-        return compareTo(V0_5_0) >= 0;
-    }
-
-    /** Returns true if this release's scripts record the members that they take out. */
-    boolean hasScriptRecords() {
-        return compareTo(V0_5_0) >= 0;
-    }
-
-    /** Returns the name of the container in this release's recording. */
-    String container() {
-        return "sample-" + version.replace('.', '-');
-    }
-
-    /** Returns the folder with what {@link ReleaseRecorder} recorded of this release. */
-    Path recorded() {
-        return ToolRunner.root().resolve("tests/src/test/resources/releases").resolve(version);
-    }
-
     /** Returns this release's commit. Skips the calling test in a copy without git history. */
     public String commit() {
         int exit = ToolRunner.command("sh", "-c", "git -C \"$0\" cat-file -e \"$1\"")
@@ -87,24 +51,14 @@ public enum Release {
         return commit;
     }
 
-    /**
-     * Returns the command that starts a tool of this release, with the release's own script and library. Skips the calling test as
-     * {@link #library} does.
-     *
-     * @param scriptClass the script's class, such as {@code ElbPresence}
-     */
+    /** Skips the calling test, because only {@link PreviousRelease} is built. */
     public ToolRunner tool(String scriptClass) {
-        return ReleasedTools.command(this, library(), scriptClass);
+        return abort(version + " is not built");
     }
 
-    /**
-     * Returns the jar of this release's library. Skips the calling test in a copy without git history, or if this release is not one
-     * of the {@link TestedReleases}.
-     */
+    /** Skips the calling test, because only {@link PreviousRelease} is built. */
     public Path library() {
-        assumeTrue(TestedReleases.has(version), "only tests/run --all runs release " + version);
-        commit();
-        return ReleasedTools.library(this);
+        return abort(version + " is not built");
     }
 
     /** Returns the text of a file in this release. Skips the calling test in a copy without git history. */

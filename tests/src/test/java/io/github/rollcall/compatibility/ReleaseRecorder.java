@@ -9,7 +9,9 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.rollcall.harness.EtcdLab;
+import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.MetadataServer;
+import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -21,38 +23,47 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Builds each {@link Release} that has no recording yet, runs its tools, and records their interfaces and stored data.
- * It is not part of the suite. Run it after adding a release: {@code tests/run -Dtest=ReleaseRecorder}.
+ * Runs the tools of the {@link PreviousRelease}, and records their interfaces. If the newest {@link Format} has no sample yet, it also
+ * keeps their stored data. It is not part of the suite. Run it after a release: {@code tests/run -Dtest=ReleaseRecorder}.
  */
 class ReleaseRecorder {
-    /** The releases are recorded in their order, so that each interface gets its first version. */
-    @ParameterizedTest
-    @EnumSource
-    @Execution(ExecutionMode.SAME_THREAD)
-    void recordRelease(Release release, @TempDir Path folder) throws Exception {
-        if (Files.exists(release.recorded())) {
-            return;
-        }
+    /** Leaves out a member that is held, a member that a job took out, and the second member of an interrupted loop. */
+    private static final String RECORDS_WITH_FIELDS =
+            """
+            var timeout = Duration.ofMinutes(2);
+            rc.takeOut("10.0.0.1");
+            try (var master = Rollcall.open("--instance-id=i-1", "--endpoints=%s")) {
+                master.onMaster("tg/fleet", "patch", timeout, () -> master.whileOut("10.0.0.2", () -> master.run("false")));
+            } catch (RuntimeException expected) {
+            }
+            for (var id : List.of("10.0.0.3", "10.0.0.4")) {
+                var registrations = rc.registrations(id);
+                rc.takeOut(registrations, timeout);
+                rc.run("test", id, "=", "10.0.0.3");
+                rc.putBack(registrations, timeout);
+            }
+            """;
+
+    @Test
+    void recordThePreviousRelease(@TempDir Path folder) throws Exception {
         assertThat(Servers.areNewest())
                 .as("record without -Drollcall.servers=newest, because an older etcd cannot restore a newer backup")
                 .isFalse();
         // The folder gets its name last, so that an interrupted recording is repeated.
         Path to = Files.createDirectory(
                 ToolRunner.root().resolve("tests/target/recording-" + System.currentTimeMillis()));
-        Path checkout = release.export(folder.resolve("checkout"));
+        Path checkout = PreviousRelease.export(folder.resolve("checkout"));
         Interfaces interfaces = new Interfaces();
         Map<String, ToolRunner> tools = new TreeMap<>();
         JsonObject aliases = JsonParser.parseString(Files.readString(checkout.resolve("jbang-catalog.json")))
@@ -68,7 +79,7 @@ class ReleaseRecorder {
                     new ArrayList<>(List.of(built.get("applicationJar").getAsString()));
             built.getAsJsonArray("resolvedDependencies").forEach(jar -> jars.add(jar.getAsString()));
             String main = built.get("mainClass").getAsString();
-            addOptions(release, interfaces, tool, main, jars);
+            addOptions(interfaces, tool, main, jars);
             tools.put(
                     tool,
                     ToolRunner.command(
@@ -79,33 +90,69 @@ class ReleaseRecorder {
             fleet.observe(interfaces);
             recordStoredData(fleet, to);
         }
-        if (release.hasOptionalFeatures()) {
-            try (Fleet fleet = new Fleet(tools::get, folder.resolve("features"));
-                    OptionalFeatures features = new OptionalFeatures(fleet)) {
-                recordFeatures(release, features, interfaces, to);
+        try (Fleet fleet = new Fleet(tools::get, folder.resolve("features"));
+                OptionalFeatures features = new OptionalFeatures(fleet)) {
+            recordFeatures(features, interfaces, to);
+        }
+        try (Fleet fleet = new Fleet(tools::get, folder.resolve("stores"));
+                OptionalFeatures features = new OptionalFeatures(fleet)) {
+            features.observeCheck(interfaces);
+            recordJobStore(features, to);
+            recordBackupStore(features, to);
+            recordStandby(features, to);
+        }
+        try (Fleet fleet = new Fleet(tools::get, folder.resolve("heartbeats"));
+                OptionalFeatures features = new OptionalFeatures(fleet)) {
+            recordHeartbeats(features, to);
+        }
+        recordMembersThatAreOut(StoredScriptRecordsTest.SCRIPT, 2, folder, to.resolve("members-out"));
+        try (EtcdServer etcd = EtcdServer.start("--enable-v2")) {
+            String script = RECORDS_WITH_FIELDS.formatted(etcd.url());
+            recordMembersThatAreOut(script, 3, folder, to.resolve("members-out-with-fields"));
+        }
+        recordDnsChanges(tools.get("lbmanager"), to);
+        recordImport(tools.get("lbmanager"), to);
+        recordDepartureMarks(tools.get("elb-presence"), Files.createDirectory(to.resolve("departure-marks")));
+        Files.write(Interfaces.PREVIOUS, interfaces.lines());
+        if (!Files.exists(Format.newest().sample())) {
+            Files.move(to, Format.newest().sample());
+        }
+    }
+
+    private static void recordDnsChanges(ToolRunner lbmanager, Path to) throws IOException {
+        Moto moto = Moto.shared();
+        String name = "/lbManager/route53/us-east-1/" + moto.zone("example.com") + "/www.example.com/single/";
+        try (EtcdServer etcd = EtcdServer.start()) {
+            for (String address : List.of("10.0.0.1", "10.0.0.2")) {
+                etcd.put(name + address, "");
+                succeeded(lbmanager
+                        .aws(moto.url())
+                        .args("--once", "--endpoints=" + etcd.url())
+                        .run());
             }
+            write(to.resolve("dns-keys.json"), etcd.all("/"));
         }
-        if (release.hasStores()) {
-            try (Fleet fleet = new Fleet(tools::get, folder.resolve("stores"));
-                    OptionalFeatures features = new OptionalFeatures(fleet)) {
-                features.observeCheck(interfaces);
-                recordJobStore(features, to);
-                recordBackupStore(features, to);
-                recordStandby(features, to);
-            }
+    }
+
+    private static void recordImport(ToolRunner lbmanager, Path to) throws Exception {
+        try (EtcdServer etcd = EtcdServer.start("--enable-v2")) {
+            StoredBalancerRecordsTest.setInV2(etcd, StoredBalancerRecordsTest.IMPORTED);
+            succeeded(lbmanager.args("import-v2", "--endpoints=" + etcd.url()).run());
+            write(to.resolve("import-keys.json"), etcd.all("/"));
         }
-        if (release.hasHeartbeats()) {
-            try (Fleet fleet = new Fleet(tools::get, folder.resolve("heartbeats"));
-                    OptionalFeatures features = new OptionalFeatures(fleet)) {
-                recordHeartbeats(features, to);
-            }
+    }
+
+    private static void recordDepartureMarks(ToolRunner elbPresence, Path state) {
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
+            aws.targetGroup("web").healthyAfter(Duration.ZERO);
+            succeeded(elbPresence
+                    .aws(aws.url())
+                    .env("STATE_DIRECTORY", state.toString())
+                    .args("--target-group=web", "--instance-id=i-1")
+                    .start()
+                    .says(": ready")
+                    .signal("TERM"));
         }
-        if (release.hasScriptRecords()) {
-            recordMembersThatAreOut(
-                    release, Files.createDirectory(folder.resolve("script")), to.resolve("members-out"));
-        }
-        ReleasedInterfaces.add(release, interfaces.lines());
-        Files.move(to, release.recorded());
     }
 
     private static void recordHeartbeats(OptionalFeatures features, Path to) throws IOException {
@@ -118,11 +165,13 @@ class ReleaseRecorder {
         new StoreSample(to.resolve("heartbeat-store")).record(features.s3, features.bucket, "cron/");
     }
 
-    private static void recordMembersThatAreOut(Release release, Path state, Path to) throws IOException {
-        Path script = Files.writeString(state.resolve("patch.jsh"), StoredScriptRecordsTest.SCRIPT);
+    private static void recordMembersThatAreOut(String text, int count, Path folder, Path to) throws IOException {
+        Path state = Files.createTempDirectory(folder, "script");
+        Path script = Files.writeString(state.resolve("patch.jsh"), text);
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
-            StoredScriptRecordsTest.targetGroup(aws).with("10.0.0.1", "10.0.0.2", "10.0.0.3");
-            Run run = release.tool("Shell")
+            StoredScriptRecordsTest.targetGroup(aws).with("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4");
+            aws.targetGroup("fleet").with("i-1");
+            Run run = PreviousRelease.tool("Shell")
                     .aws(aws.url())
                     .env("XDG_STATE_HOME", state.toString())
                     .args(script.toString())
@@ -131,7 +180,7 @@ class ReleaseRecorder {
         }
         Files.createDirectory(to);
         List<Path> records = StoredScriptRecordsTest.records(state.resolve(StoredScriptRecordsTest.RECORDS));
-        assertThat(records).hasSize(2);
+        assertThat(records).hasSize(count);
         for (Path file : records) {
             Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -175,9 +224,8 @@ class ReleaseRecorder {
         }
     }
 
-    private static void recordFeatures(Release release, OptionalFeatures features, Interfaces interfaces, Path to)
-            throws Exception {
-        features.announce(release.container());
+    private static void recordFeatures(OptionalFeatures features, Interfaces interfaces, Path to) throws Exception {
+        features.announce(Format.newest().container());
         write(to.resolve("container-keys.json"), features.fleet.etcd.all("/"));
 
         features.runJobs();
@@ -237,7 +285,7 @@ class ReleaseRecorder {
     }
 
     /** Loads the release's script with its own library, and with this JVM's picocli, which reads its options. */
-    private static void addOptions(Release release, Interfaces interfaces, String tool, String main, List<String> jars)
+    private static void addOptions(Interfaces interfaces, String tool, String main, List<String> jars)
             throws Exception {
         ClassLoader picocliOnly = new ClassLoader(ClassLoader.getPlatformClassLoader()) {
             @Override
@@ -255,7 +303,7 @@ class ReleaseRecorder {
             interfaces.addCommand(tool, new CommandLine(constructor.newInstance()).getCommandSpec());
             String subcommand =
                     Map.of("clustercron", "jobs", "etcd-presence", "deploy").get(tool);
-            if (release.hasOptionalFeatures() && subcommand != null) {
+            if (subcommand != null) {
                 // These tools have their subcommands only if the command line names one.
                 Object control = loader.loadClass("io.github.rollcall.tool.Tool")
                         .getMethod("commandFor", String[].class)

@@ -12,15 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens the keys and files that each release wrote, as recorded by {@link ReleaseRecorder}, with today's tools. */
+/** Opens the keys and files of each format version, as recorded by {@link ReleaseRecorder}, with today's tools. */
 class StoredDataTest {
     private static final String STATE = "/rollcall/lbmanager/lbManager/";
 
@@ -28,18 +27,6 @@ class StoredDataTest {
     private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
 
     private Fleet fleet;
-
-    static Stream<Release> etcdKeys() {
-        return Samples.of(release -> true, "etcd-keys.json");
-    }
-
-    static Stream<Release> stateFolders() {
-        return Samples.of(release -> true, "etcd-keys.json", "etcd-revision");
-    }
-
-    static Stream<Release> caches() {
-        return Samples.of(release -> true, "clustercron_cache.json");
-    }
 
     @BeforeEach
     void takeServers(@TempDir Path home) throws IOException {
@@ -52,21 +39,21 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("etcdKeys")
-    void lbmanagerKnowsTheMembersThatTheReleaseAdded(Release release) throws IOException {
-        keys(release, "/lbManager/").forEach(fleet.etcd::put);
+    @EnumSource
+    void lbmanagerKnowsTheMembersThatTheReleaseAdded(Format format) throws IOException {
+        keys(format, "/lbManager/").forEach(fleet.etcd::put);
         register("10.0.0.9");
         assertThat(once("--policy", "owned").exit()).isZero();
         assertThat(fleet.moto.targets("api")).containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.9:80");
         try (EtcdConnection etcd = fleet.etcd.connect()) {
-            keys(release, "/lbManager/")
+            keys(format, "/lbManager/")
                     .keySet()
                     .forEach(key -> etcd.transaction().delete(key).commit());
             fleet.etcd.all(STATE).keySet().forEach(key -> etcd.transaction()
                     .delete(key)
                     .commit());
         }
-        keys(release, STATE + "managed/").forEach(fleet.etcd::put);
+        keys(format, STATE + "managed/").forEach(fleet.etcd::put);
 
         ToolRun run = once("--policy", "owned");
 
@@ -74,37 +61,36 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("etcdKeys")
-    void lbmanagerReadsTheClusterIdInEtcd(Release release) throws IOException {
-        keys(release, "/").forEach(fleet.etcd::put);
+    @EnumSource
+    void lbmanagerReadsTheClusterIdInEtcd(Format format) throws IOException {
+        keys(format, "/").forEach(fleet.etcd::put);
 
-        assertRemovalsAreSuspended(release);
+        assertRemovalsAreSuspended(format);
     }
 
     @ParameterizedTest
-    @MethodSource("stateFolders")
-    void lbmanagerReadsTheClusterIdInItsStateFolder(Release release) throws IOException {
-        keys(release, "/lbManager/").forEach(fleet.etcd::put);
-        Files.copy(
-                release.recorded().resolve("etcd-revision"), fleet.stateFolder().resolve("etcd-revision"));
+    @EnumSource
+    void lbmanagerReadsTheClusterIdInItsStateFolder(Format format) throws IOException {
+        keys(format, "/lbManager/").forEach(fleet.etcd::put);
+        Files.copy(format.sample().resolve("etcd-revision"), fleet.stateFolder().resolve("etcd-revision"));
 
-        assertRemovalsAreSuspended(release);
+        assertRemovalsAreSuspended(format);
     }
 
     /** The test's etcd is not the cluster that the release used, and lbmanager can know that only from stored data. */
-    private void assertRemovalsAreSuspended(Release release) throws IOException {
+    private void assertRemovalsAreSuspended(Format format) throws IOException {
         register("10.0.0.9");
 
         ToolRun run = once();
 
-        assertThat(run.err()).contains(keys(release, STATE).get(STATE + "cluster"), "--accept-reset");
+        assertThat(run.err()).contains(keys(format, STATE).get(STATE + "cluster"), "--accept-reset");
         assertThat(fleet.moto.targets("api")).containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.9:80");
     }
 
     @ParameterizedTest
-    @MethodSource("etcdKeys")
-    void clustercronRespectsASlotThatTheReleaseTook(Release release) throws IOException {
-        Map<String, String> slots = keys(release, "/clustercron/");
+    @EnumSource
+    void clustercronRespectsASlotThatTheReleaseTook(Format format) throws IOException {
+        Map<String, String> slots = keys(format, "/clustercron/");
         slots.forEach(fleet.etcd::put);
 
         ToolRun run = fleet.clustercron(Fleet.SLOT);
@@ -116,9 +102,9 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("caches")
-    void clustercronOpensTheCacheOfTheRelease(Release release) throws IOException {
-        Files.copy(release.recorded().resolve("clustercron_cache.json"), fleet.cacheFile());
+    @EnumSource
+    void clustercronOpensTheCacheOfTheRelease(Format format) throws IOException {
+        Files.copy(format.sample().resolve("clustercron_cache.json"), fleet.cacheFile());
 
         ToolRun run = fleet.clustercron("-c");
 
@@ -128,11 +114,11 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("etcdKeys")
-    void etcdPresenceTakesOverTheKeysOfTheRelease(Release release) throws IOException {
+    @EnumSource
+    void etcdPresenceTakesOverTheKeysOfTheRelease(Format format) throws IOException {
         assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
         Map<String, String> stored = new TreeMap<>();
-        keys(release, "/containers/")
+        keys(format, "/containers/")
                 .forEach((key, value) -> stored.put(key.replaceFirst("app-\\d+", fleet.container), value));
         stored.forEach(fleet.etcd::put);
 
@@ -155,9 +141,9 @@ class StoredDataTest {
                 .targets(target -> target.id(address).port(80)));
     }
 
-    private static Map<String, String> keys(Release release, String prefix) throws IOException {
+    private static Map<String, String> keys(Format format, String prefix) throws IOException {
         Map<String, String> keys = new TreeMap<>();
-        JsonParser.parseString(Files.readString(release.recorded().resolve("etcd-keys.json")))
+        JsonParser.parseString(Files.readString(format.sample().resolve("etcd-keys.json")))
                 .getAsJsonObject()
                 .asMap()
                 .forEach((key, value) -> keys.put(key, value.getAsString()));

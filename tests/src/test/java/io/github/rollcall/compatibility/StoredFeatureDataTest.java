@@ -20,33 +20,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens the job history, pauses, announcements, journals and backups that each release wrote, with today's tools. */
+/** Opens the job history, pauses, announcements, journals and backups of each format version, with today's tools. */
 class StoredFeatureDataTest {
     @AutoClose
     private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
 
     private Fleet fleet;
     private OptionalFeatures features;
-
-    static Stream<Release> jobs() {
-        return Samples.of(Release::hasOptionalFeatures, "job-keys.json", "jobs.json", "history.json");
-    }
-
-    static Stream<Release> journals() {
-        return Samples.of(Release::hasOptionalFeatures, "container-keys.json");
-    }
-
-    static Stream<Release> backups() {
-        return Samples.of(Release::hasOptionalFeatures, "backup.json", "backup.db");
-    }
 
     @BeforeEach
     void takeServers(@TempDir Path home) throws IOException {
@@ -61,13 +48,13 @@ class StoredFeatureDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("jobs")
-    void clustercronContinuesTheHistoryAndRespectsThePause(Release release) throws IOException {
-        strings(json(release, "job-keys.json")).forEach(fleet.etcd::put);
+    @EnumSource(from = "V3")
+    void clustercronContinuesTheHistoryAndRespectsThePause(Format format) throws IOException {
+        strings(json(format, "job-keys.json")).forEach(fleet.etcd::put);
 
         JsonObject jobs = parse(features.clustercron("jobs", "--json").out());
-        assertContains(jobs.get("jobs"), json(release, "jobs.json").get("jobs"));
-        assertContains(history().get("runs"), json(release, "history.json").get("runs"));
+        assertContains(jobs.get("jobs"), json(format, "jobs.json").get("jobs"));
+        assertContains(history().get("runs"), json(format, "history.json").get("runs"));
         assertThat(features.job("nightly", "echo again").exit()).isEqualTo(1);
 
         succeeded(features.clustercron("resume", "nightly"));
@@ -83,15 +70,14 @@ class StoredFeatureDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("journals")
-    void etcdPresenceReplacesWhatTheJournalNames(Release release) throws IOException {
+    @EnumSource(from = "V3")
+    void etcdPresenceReplacesWhatTheJournalNames(Format format) throws IOException {
         assumeTrue(DockerServer.whyNot() == null, DockerServer.whyNot());
         // The journal's key has a digest of the options, which include the path of Docker's socket.
         String scope = Digests.of(
-                "[" + DockerServer.shared().host() + ", /containers, [" + release.container() + "], [], /lbManager]",
-                8);
+                "[" + DockerServer.shared().host() + ", /containers, [" + format.container() + "], [], /lbManager]", 8);
         Map<String, String> stored = new TreeMap<>();
-        strings(json(release, "container-keys.json"))
+        strings(json(format, "container-keys.json"))
                 .forEach((key, value) -> stored.put(key.replaceFirst("/[0-9a-f]{8}/", "/" + scope + "/"), value));
         assertThat(stored.keySet())
                 .anyMatch(key -> key.startsWith("/lbManager/"))
@@ -106,7 +92,7 @@ class StoredFeatureDataTest {
                     (key, value) -> etcd.transaction().put(key, value, lease).commit());
         }
 
-        features.announce(release.container());
+        features.announce(format.container());
 
         // The lease lasts an hour, so only the journal can have led to the removal of the old keys.
         await().untilAsserted(() -> {
@@ -126,13 +112,13 @@ class StoredFeatureDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("backups")
-    void theBackupIsListedRestoredAndKept(Release release) throws IOException {
-        JsonObject backup = json(release, "backup.json");
+    @EnumSource(from = "V3")
+    void theBackupIsListedRestoredAndKept(Format format) throws IOException {
+        JsonObject backup = json(format, "backup.json");
         String key = backup.get("key").getAsString();
         features.s3.putObject(
                 request -> request.bucket(features.bucket).key(key).metadata(strings(backup.get("metadata"))),
-                release.recorded().resolve("backup.db"));
+                format.sample().resolve("backup.db"));
         EtcdLab lab = features.newGroup();
         assertThat(list(lab)).contains(key);
 
@@ -169,8 +155,8 @@ class StoredFeatureDataTest {
         }
     }
 
-    static JsonObject json(Release release, String file) throws IOException {
-        return parse(Files.readString(release.recorded().resolve(file)));
+    static JsonObject json(Format format, String file) throws IOException {
+        return parse(Files.readString(format.sample().resolve(file)));
     }
 
     static JsonObject parse(String text) {

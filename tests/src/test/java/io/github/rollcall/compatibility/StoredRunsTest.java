@@ -15,30 +15,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 
-/** Opens a job that each release recorded while one run was in progress and a later run had timed out. */
+/** Opens a job that was recorded while one run was in progress and a later run had timed out. */
 class StoredRunsTest {
     @AutoClose
     private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
 
     private Fleet fleet;
     private OptionalFeatures features;
-
-    static Stream<Release> inEtcd() {
-        return Samples.of(Release::hasHeartbeats, "heartbeat-keys.json", "heartbeat-history.json");
-    }
-
-    static Stream<Release> inS3() {
-        return Samples.of(Release::hasHeartbeats, "heartbeat-store", "heartbeat-store-history.json");
-    }
 
     @BeforeEach
     void takeServers(@TempDir Path home) throws IOException {
@@ -53,11 +44,11 @@ class StoredRunsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("inEtcd")
-    void aRunInEtcdIsRunningUntilItsKeyExpires(Release release) throws IOException {
-        Map<String, String> keys = strings(json(release, "heartbeat-keys.json"));
+    @EnumSource(from = "V5")
+    void aRunInEtcdIsRunningUntilItsKeyExpires(Format format) throws IOException {
+        Map<String, String> keys = strings(json(format, "heartbeat-keys.json"));
         keys.forEach(fleet.etcd::put);
-        assertContains(runsInEtcd(), json(release, "heartbeat-history.json").get("runs"));
+        assertContains(runsInEtcd(), json(format, "heartbeat-history.json").get("runs"));
 
         try (EtcdConnection etcd = fleet.etcd.connect()) {
             keys.keySet().stream()
@@ -69,12 +60,12 @@ class StoredRunsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("inS3")
-    void aRunInS3IsRunningUntilItsHeartbeatExpires(Release release) throws IOException {
-        StoreSample sample = new StoreSample(release.recorded().resolve("heartbeat-store"));
+    @EnumSource(from = "V5")
+    void aRunInS3IsRunningUntilItsHeartbeatExpires(Format format) throws IOException {
+        StoreSample sample = new StoreSample(format.sample().resolve("heartbeat-store"));
 
         upload(sample, Instant.now().plus(Duration.ofHours(1)));
-        assertContains(runsInS3(), json(release, "heartbeat-store-history.json").get("runs"));
+        assertContains(runsInS3(), json(format, "heartbeat-store-history.json").get("runs"));
 
         upload(sample, Instant.now().minus(Duration.ofHours(1)));
         assertLostAndFailed(runsInS3());

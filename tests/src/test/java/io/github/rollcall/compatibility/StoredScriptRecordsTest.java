@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens the files in which a script of each release recorded the members that it took out. */
+/** Opens the files in which a script recorded the members that it took out. */
 class StoredScriptRecordsTest {
     /** The script whose records are the sample. Its block fails, so both members stay out. */
     static final String SCRIPT =
@@ -31,20 +31,16 @@ class StoredScriptRecordsTest {
 
     static final String RECORDS = "rollcall/out/" + StrictAws.REGION;
 
-    static Stream<Release> releases() {
-        return Samples.of(Release::hasScriptRecords, "members-out");
-    }
-
     /** The stand-in gives the target group the same ARN in every run, so the records apply without a change. */
     static Balancer targetGroup(StrictAws aws) {
         return aws.ipTargetGroup("api").deregistrationDelay(Duration.ZERO).healthyAfter(Duration.ZERO);
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void aScriptFindsTheMembersThatAreOutAndPutsThemBack(Release release, @TempDir Path state) throws IOException {
+    @EnumSource(from = "V5")
+    void aScriptFindsTheMembersThatAreOutAndPutsThemBack(Format format, @TempDir Path state) throws IOException {
         Path folder = Files.createDirectories(state.resolve(RECORDS));
-        for (Path file : records(release.recorded().resolve("members-out"))) {
+        for (Path file : records(format.sample().resolve("members-out"))) {
             // The record of takeOut expires after 30 days.
             String since = "since=" + Instant.now().minus(Duration.ofHours(1));
             Files.writeString(

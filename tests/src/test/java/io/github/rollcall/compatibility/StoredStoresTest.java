@@ -15,33 +15,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens the job store in S3, the backup store with its history and policy, and the standby file that each release wrote. */
+/** Opens the job store in S3, the backup store with its history and policy, and the standby file of each format version. */
 class StoredStoresTest {
     @AutoClose
     private static final FleetServers.Pool SERVERS = new FleetServers.Pool();
 
     private Fleet fleet;
     private OptionalFeatures features;
-
-    static Stream<Release> jobStores() {
-        return Samples.of(Release::hasStores, "job-store", "job-store-jobs.json", "job-store-history.json");
-    }
-
-    static Stream<Release> backupStores() {
-        return Samples.of(Release::hasStores, "backup-store");
-    }
-
-    static Stream<Release> standbyFiles() {
-        return Samples.of(Release::hasStores, "target-lifecycle-state");
-    }
 
     @BeforeEach
     void takeServers(@TempDir Path home) throws IOException {
@@ -56,16 +43,16 @@ class StoredStoresTest {
     }
 
     @ParameterizedTest
-    @MethodSource("jobStores")
-    void clustercronRespectsTheSlotsAndThePauseAndForgetsEverything(Release release) throws IOException {
-        new StoreSample(release.recorded().resolve("job-store")).upload(features.s3, features.bucket);
+    @EnumSource(from = "V4")
+    void clustercronRespectsTheSlotsAndThePauseAndForgetsEverything(Format format) throws IOException {
+        new StoreSample(format.sample().resolve("job-store")).upload(features.s3, features.bucket);
 
         assertContains(
                 parse(features.inS3("jobs", "--json").out()).get("jobs"),
-                json(release, "job-store-jobs.json").get("jobs"));
+                json(format, "job-store-jobs.json").get("jobs"));
         assertContains(
                 parse(succeeded(features.inS3("history", "--json", "nightly"))).get("runs"),
-                json(release, "job-store-history.json").get("runs"));
+                json(format, "job-store-history.json").get("runs"));
         for (String job : List.of("nightly", "paused")) {
             ToolRun skipped = features.jobInS3(job, "echo again");
             assertThat(skipped.exit()).as("%s", skipped).isEqualTo(1);
@@ -80,9 +67,9 @@ class StoredStoresTest {
 
     /** The store has an abandoned backup, a restore record, and a backup of the restored cluster with {@code --keep-last 30}. */
     @ParameterizedTest
-    @MethodSource("backupStores")
-    void theLatestBackupIsRestoredAndThePolicyIsKept(Release release) throws IOException {
-        StoreSample sample = new StoreSample(release.recorded().resolve("backup-store"));
+    @EnumSource(from = "V4")
+    void theLatestBackupIsRestoredAndThePolicyIsKept(Format format) throws IOException {
+        StoreSample sample = new StoreSample(format.sample().resolve("backup-store"));
         sample.upload(features.s3, features.bucket);
         assertThat(sample.entries()).anyMatch(entry -> entry.key().endsWith(".json"));
         EtcdLab lab = features.newGroup();
@@ -106,10 +93,10 @@ class StoredStoresTest {
     }
 
     @ParameterizedTest
-    @MethodSource("standbyFiles")
-    void anInstanceOnStandbyStaysOutIfTheMetadataServiceHasNoState(Release release) throws IOException {
+    @EnumSource(from = "V4")
+    void anInstanceOnStandbyStaysOutIfTheMetadataServiceHasNoState(Format format) throws IOException {
         Path file = fleet.stateFolder().resolve("target-lifecycle-state");
-        Files.copy(release.recorded().resolve(file.getFileName()), file);
+        Files.copy(format.sample().resolve(file.getFileName()), file);
         try (MetadataServer metadata = MetadataServer.of(OptionalFeatures.INSTANCE, "10.0.0.7")) {
             features.followScaling(metadata).awaitSaid("Standby", 1);
             assertThat(file).exists();

@@ -3,7 +3,7 @@ package io.github.rollcall.docs;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.etcd.EtcdConnection;
 import io.github.rollcall.harness.Alerts;
 import io.github.rollcall.harness.AwsProxy;
@@ -311,8 +311,7 @@ class RealAlertsTest {
     }
 
     private ToolRunner.Run released(String script, EtcdServer etcd, String instance, String... args) {
-        return opened(Release.V0_9_0
-                .tool(script)
+        return opened(PreviousRelease.tool(script)
                 .aws(aws.url())
                 .on(metadata)
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())

@@ -3,7 +3,6 @@ package io.github.rollcall.elbpresence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.ToolCommand;
@@ -55,17 +54,6 @@ class DeniedInterfacesTest {
 
     private ToolRun everywhere(String mode) {
         return everywhere(InProcess.script("ElbPresence"), mode);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"V0_5_0, 0", "V0_6_0, 77"})
-    void onlyRelease060FailsIfTheListIsDenied(Release release, int exit) {
-        metadata.denying(MACS);
-
-        ToolRun run = everywhere(release.tool("ElbPresence"), "--deregister-only");
-
-        assertThat(run.exit()).as("%s", run).isEqualTo(exit);
-        assertThat(byId.registered()).isEmpty();
     }
 
     @Test

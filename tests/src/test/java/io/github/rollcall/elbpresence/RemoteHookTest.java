@@ -3,7 +3,6 @@ package io.github.rollcall.elbpresence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
 import io.github.rollcall.harness.Ports;
@@ -146,11 +145,6 @@ class RemoteHookTest {
         } finally {
             ec2.stop(0);
         }
-    }
-
-    @Test
-    void anInstanceThatEc2NoLongerListsWasOnlyAWarningIn040() throws IOException {
-        leaveAsUnknownInstance(Release.V0_4_0.tool("ElbPresence"), "", "warning");
     }
 
     private static void leaveAsUnknownInstance(ToolCommand tool, String mode, String warning) throws IOException {

@@ -2,10 +2,8 @@ package io.github.rollcall.elbpresence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.ToolCommand;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.aws.Balancer;
 import io.github.rollcall.harness.aws.ScalingInstance;
@@ -17,15 +15,6 @@ import org.junit.jupiter.api.Test;
 class RetiredTargetGroupTest {
     @Test
     void theHookIsCompleted() {
-        scaleIn(InProcess.script("ElbPresence"));
-    }
-
-    @Test
-    void theHookWasCompletedIn040() {
-        scaleIn(Release.V0_4_0.tool("ElbPresence"));
-    }
-
-    private static void scaleIn(ToolCommand tool) {
         try (StrictAws aws = StrictAws.inRealTime().withoutLimits();
                 MetadataServer metadata = MetadataServer.of("i-1", "10.0.0.1")) {
             Balancer api =
@@ -34,7 +23,8 @@ class RetiredTargetGroupTest {
                     .terminationHook("drain", Duration.ofHours(1))
                     .instance("i-1")
                     .on(metadata);
-            try (ToolRun run = tool.aws(aws.url())
+            try (ToolRun run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
                     .on(metadata)
                     .args("--target-group", "api", "--target-group", "retired", "--termination-hook", "drain")
                     .start()) {

@@ -1,9 +1,8 @@
 package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.ToolRunner;
@@ -100,24 +99,26 @@ class CatalogBranchTest extends GitScene {
     }
 
     @Test
-    void scriptsOfEarlierReleasesRunFromThePublication() throws IOException {
-        Path ownScript =
-                EarlierReleasesTest.fileAt(Release.V0_12_0.commit(), "examples/operator/drain-node.java", folder);
-        Run history = ToolRunner.command("git", "fetch", "-q", ToolRunner.root().toString(), "HEAD")
-                .start(fork, "");
-        assumeTrue(history.exit() == 0, "this copy has no git history");
+    void aPinnedScriptOfAnEarlierPublicationStillRuns() throws Exception {
+        PreviousRelease.library();
+        Path previous = PreviousRelease.export(folder.resolve("previous"));
+        sh(previous, "git init -q && git config user.name test && git config user.email test@example.com");
         try (WebFolder web = new WebFolder(folder.resolve("www"))) {
             String url = web.url() + "/catalog";
-            succeeds(publish("--git", remote.toString(), "--url", url));
-            serveBranches();
-            ToolRunner jbang = plainJbang(url);
+            new Publisher(previous, Servers.repository(), (tools, to) -> {})
+                    .publishToBranch(remote.toString(), "catalog", url);
 
-            assertThat(succeeds(jbang.args("drain-node@" + url + "/releases/0.1.0/jbang-catalog.json", "--help")
+            succeeds(publish("--git", remote.toString(), "--url", url));
+
+            serveBranches();
+            sh(folder.resolve("www/catalog"), "sha256sum -c SHA256SUMS");
+            ToolRunner jbang = plainJbang(url);
+            String pinned = "drain-node@" + url + "/releases/" + PreviousRelease.VERSION + "/jbang-catalog.json";
+            String own = previous + "/examples/operator/drain-node.java";
+            assertThat(succeeds(jbang.args(pinned, "--version").start())).contains(" " + PreviousRelease.VERSION);
+            assertThat(succeeds(jbang.args("--repos", "rollcall=" + url + "/maven,central", own, "--version")
                             .start()))
-                    .contains("Usage: drain-node");
-            assertThat(succeeds(jbang.args("--repos", "rollcall=" + url + "/maven,central", ownScript + "", "--version")
-                            .start()))
-                    .contains(" 0.12.0");
+                    .contains(" " + PreviousRelease.VERSION);
         }
     }
 

@@ -2,7 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.Servers;
 import io.github.rollcall.harness.Tier;
@@ -13,7 +13,6 @@ import io.github.rollcall.tests.Packed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Installs the last release from a catalog with plain JBang, upgrades it after a new publication, and rolls it back. */
 @Tag(Tier.LONG)
 class CatalogUpgradeTest {
-    private static final Release LAST = Release.newest();
+    private static final String LAST = PreviousRelease.VERSION;
 
     @TempDir
     private Path folder;
@@ -29,8 +28,7 @@ class CatalogUpgradeTest {
     @Test
     void aCommandFromACatalogIsUpgradedAndRolledBack() throws Exception {
         ToolRunner.built();
-        LAST.library();
-        Release.V0_12_0.library();
+        PreviousRelease.library();
         Path home = Files.createDirectories(folder.resolve("home"));
         Servers.linkRepositoryWithout("io/github/rollcall", home.resolve("repository"));
         Programs.write(
@@ -42,7 +40,7 @@ class CatalogUpgradeTest {
         try (WebFolder web = new WebFolder(site)) {
             String url = web.url().toString();
             String catalog = url + "/jbang-catalog.json";
-            publish(LAST.export(folder.resolve("release")), site, url);
+            publish(PreviousRelease.export(folder.resolve("release")), site, url);
             type("jbang trust add " + url + "/");
             assertThat(install("jbang install@CATALOG --from CATALOG TOOL", catalog))
                     .startsWith("clustercron " + LAST + ",");
@@ -56,11 +54,9 @@ class CatalogUpgradeTest {
             String current = url + "/releases/" + ToolRunner.version() + "/jbang-catalog.json";
             assertThat(install("jbang install@CATALOG TOOL", current))
                     .startsWith("clustercron " + ToolRunner.version() + ",");
-            for (Release earlier : List.of(Release.V0_12_0, LAST)) {
-                String installer = "install@" + url + "/releases/" + earlier + "/jbang-catalog.json";
-                assertThat(install("rm -r usr; jbang " + installer + " --from CATALOG TOOL", catalog))
-                        .startsWith("clustercron " + ToolRunner.version() + ",");
-            }
+            String installer = "install@" + url + "/releases/" + LAST + "/jbang-catalog.json";
+            assertThat(install("rm -r usr; jbang " + installer + " --from CATALOG TOOL", catalog))
+                    .startsWith("clustercron " + ToolRunner.version() + ",");
         }
     }
 

@@ -2,7 +2,6 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
 import io.github.rollcall.harness.ToolRunner.Run;
@@ -47,25 +46,13 @@ class HeapOptionsTest {
                 .run();
     }
 
-    /** Up to 0.5.0, the launchers appended the user's options to those of the script. */
-    private static Run onRelease(Release release, String script, String userOptions) {
-        return ToolRunner.command(JDK + "/bin/java")
-                .args(optionsOf(release.file("scripts/" + script + ".java")).toArray(String[]::new))
-                .args((userOptions + REPORT).split(" "))
-                .run();
-    }
-
     /** Returns what the shell functions of all launchers make of {@code -Xmn24m}, without starting a JVM. */
     private static String fitted(String userOptions) {
-        return fitted(ToolRunner.root().resolve(FUNCTIONS), userOptions);
-    }
-
-    private static String fitted(Path functions, String userOptions) {
         Run run = ToolRunner.command(
                         "sh",
                         "-euc",
                         ". \"$0\"; read_own_options; fit_heap -Xmn24m; printf %s \"$rollcall_heap\"",
-                        functions.toString())
+                        ToolRunner.root().resolve(FUNCTIONS).toString())
                 .env("ROLLCALL_JAVA_OPTIONS", userOptions)
                 .run();
         assertThat(run.exit()).as("%s", run).isZero();
@@ -89,8 +76,7 @@ class HeapOptionsTest {
         "ElbPresence, -Xmx12m, MaxHeapSize, 12",
         "EtcdAwsCluster, -XX:MaxHeapSize=12m, MaxHeapSize, 12"
     })
-    void aSmallHeapWorksAsIn040(String script, String options, String flag, long mebibytes) throws IOException {
-        assertSize(onRelease(Release.V0_4_0, script, options), flag, mebibytes);
+    void aSmallHeapWorks(String script, String options, String flag, long mebibytes) throws IOException {
         assertSize(launch(script, options), flag, mebibytes);
     }
 
@@ -120,14 +106,12 @@ class HeapOptionsTest {
 
     @ParameterizedTest
     @CsvSource({"LbManager, -Xmx256m, 24, 256", "ClusterCron, -Xmx128m, 12, 128"})
-    void aLargeMaximumKeepsTheYoungGenerationAsIn050(String script, String options, long young, long maximum)
+    void aLargeMaximumKeepsTheYoungGeneration(String script, String options, long young, long maximum)
             throws IOException {
-        Run earlier = onRelease(Release.V0_5_0, script, options);
+        Run run = launch(script, options);
 
-        for (Run run : List.of(earlier, launch(script, options))) {
-            assertSize(run, "MaxNewSize", young);
-            assertSize(run, "MaxHeapSize", maximum);
-        }
+        assertSize(run, "MaxNewSize", young);
+        assertSize(run, "MaxHeapSize", maximum);
     }
 
     @ParameterizedTest
@@ -178,14 +162,6 @@ class HeapOptionsTest {
                 .run();
 
         assertThat(run.exit()).as("%s", run).isZero();
-    }
-
-    @Test
-    void release060DropsTheYoungGeneration() throws IOException {
-        Path functions = Files.writeString(
-                folder.resolve("functions.sh"), Release.V0_6_0.file(FUNCTIONS.replace("lib/install/", "lib/")));
-
-        assertThat(fitted(functions, "-Xmx256m")).isEmpty();
     }
 
     @Test

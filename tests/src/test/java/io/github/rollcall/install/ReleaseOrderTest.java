@@ -24,10 +24,11 @@ class ReleaseOrderTest {
             [ "$remote" != origin ] || remote=$(git remote get-url origin)
             rm -rf copy; git init -q copy; cd copy
             [ -z "$(git ls-remote "$remote" catalog)" ] || git pull -q "$remote" catalog
-            mkdir -p scripts "maven/io/github/rollcall/rollcall/$version"
+            mkdir -p scripts "releases/$version" "maven/io/github/rollcall/rollcall/$version"
             echo "//DEPS io.github.rollcall:rollcall:$version" >scripts/ElbPresence.java
+            echo "$version" >"releases/$version/jbang-catalog.json"
             echo "$version" >"maven/io/github/rollcall/rollcall/$version/rollcall.jar"
-            find maven scripts -type f | LC_ALL=C sort | xargs sha256sum >SHA256SUMS
+            find maven releases scripts -type f | LC_ALL=C sort | xargs sha256sum >SHA256SUMS
             git add -A; git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty -m "$version"
             git push -q "$remote" HEAD:refs/heads/catalog
             """;
@@ -72,6 +73,8 @@ class ReleaseOrderTest {
             assertThat(release.resolve("SHA256SUMS")).exists();
             assertThat(release.resolve(".draft")).doesNotExist();
             assertThat(Files.exists(release.resolve(".prerelease"))).isEqualTo(version.contains("-"));
+            assertThat(catalog.resolve("releases/" + version + "/jbang-catalog.json"))
+                    .hasContent(version);
             assertThat(catalog.resolve("maven/io/github/rollcall/rollcall/" + version + "/rollcall.jar"))
                     .hasContent(version);
         }

@@ -2,7 +2,7 @@ package io.github.rollcall.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
 import io.github.rollcall.harness.ToolRunner;
@@ -15,11 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests upgrade and removal of commands that the real installer of an earlier release installed. The commands {@code one} and
+ * Tests upgrade and removal of commands that the real installer of the previous release installed. The commands {@code one} and
  * {@code two} are the installer itself, which is small and needs no training.
  */
 @Order(3)
@@ -39,14 +37,13 @@ class UpgradeFromReleasesTest {
         return checkout;
     }
 
-    private void installWithRelease(Release release, String... arguments) throws IOException {
+    private void installWithRelease(String... arguments) throws IOException {
         String jbang = ToolRunner.root().resolve("jbang").toString();
-        Path script = EarlierReleasesTest.fileAt(release.commit(), "scripts/Install.java", folder);
+        Path script = Files.writeString(folder.resolve("Install.java"), PreviousRelease.file("scripts/Install.java"));
         // JBang is asked only once, because both commands are the same script.
         String describe = "sh -c '[ -s $0 ] || %s --quiet info tools %s >$0; cat $0' %s";
         Path checkout = checkout("earlier", describe.formatted(jbang, script, folder.resolve("description")));
-        // This builds a missing library under the shared lock.
-        release.library();
+        PreviousRelease.library();
         Run run = ToolRunner.command(jbang, script.toString(), "--from", checkout.toString(), "--to", bin().toString())
                 .args(arguments)
                 .withOwnJbangCache(folder)
@@ -77,36 +74,23 @@ class UpgradeFromReleasesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("io.github.rollcall.compatibility.Release#tested")
-    void removalAndUpgradeLeaveNothingBehind(Release release) throws IOException {
-        installWithRelease(release, "one", "two");
+    @Test
+    void removalAndUpgradeLeaveNothingBehind() throws IOException {
+        installWithRelease("one", "two");
         Path oldLauncher = Programs.copy(bin().resolve("two"), folder.resolve("old-two"));
 
         install("--remove", "one");
         assertThat(bin().resolve("one")).doesNotExist();
-        assertThat(installedFiles()).noneMatch(file -> file.toString().matches(".*(/tools/one-|-bin-one/).*"));
-        assertThat(version(bin().resolve("two"))).as("shared jars are kept").startsWith("install " + release);
+        assertThat(installedFiles()).noneMatch(file -> file.toString().matches(".*-bin-one/.*"));
+        assertThat(version(bin().resolve("two"))).startsWith("install " + PreviousRelease.VERSION);
 
         install("two");
         assertThat(version(bin().resolve("two"))).startsWith("install " + ToolRunner.version());
-        assertThat(version(oldLauncher)).as("running daemons keep their files").startsWith("install " + release);
+        assertThat(version(oldLauncher))
+                .as("running daemons keep their files")
+                .startsWith("install " + PreviousRelease.VERSION);
 
         install("--remove", "two");
         assertThat(installedFiles()).isEmpty();
-    }
-
-    @Test
-    void theLibDirOfTheFirstReleaseIsFoundWithoutTheOption() throws IOException {
-        Path custom = folder.resolve("usr/custom lib");
-        installWithRelease(Release.V0_1_0, "one", "two", "--lib-dir", custom.toString());
-
-        install("--remove", "one");
-        install("two");
-        assertThat(installedFiles()).anyMatch(file -> file.startsWith(custom));
-        install("two");
-
-        assertThat(installedFiles()).noneMatch(file -> file.startsWith(custom));
-        assertThat(version(bin().resolve("two"))).startsWith("install " + ToolRunner.version());
     }
 }

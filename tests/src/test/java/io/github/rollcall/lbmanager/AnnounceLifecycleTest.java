@@ -3,11 +3,9 @@ package io.github.rollcall.lbmanager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.AwsProxy;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.MetadataServer;
-import io.github.rollcall.harness.ToolCommand;
 import io.github.rollcall.harness.ToolRun;
 import io.github.rollcall.harness.aws.StandInAutoScaling;
 import java.time.Instant;
@@ -15,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code announce} with notices and lifecycle hooks. */
 class AnnounceLifecycleTest extends LbManagerFixture {
@@ -106,14 +103,13 @@ class AnnounceLifecycleTest extends LbManagerFixture {
         assertThat(run.isAlive()).isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRetiredTargetGroupDoesNotHoldTheHook(boolean isRelease040) {
+    @Test
+    void aRetiredTargetGroupDoesNotHoldTheHook() {
         group.terminationHook("drain").launch();
         aws.with(group);
-        ToolCommand tool = isRelease040 ? Release.V0_4_0.tool("LbManager") : InProcess.script("LbManager");
 
-        try (ToolRun run = tool.aws(aws.url())
+        try (ToolRun run = InProcess.script("LbManager")
+                .aws(aws.url())
                 .on(metadata)
                 .env("ETCDCTL_ENDPOINTS", etcd.url().toString())
                 .args("announce", "alb/us-east-1/retired/multiple", "--termination-hook", "drain")

@@ -2,7 +2,7 @@ package io.github.rollcall.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.Moto;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs scripts that worked with 0.4.0, with that release and with this checkout. */
+/** Runs the same scripts with the previous release and with this checkout. */
 @Tag(Tier.SLOW)
 class EarlierScriptsTest {
     private static final List<String> MEMBERS = List.of("10.0.0.1", "10.0.0.2");
@@ -29,7 +29,7 @@ class EarlierScriptsTest {
     private Path folder;
 
     private ToolRunner shell(boolean isRelease, StrictAws aws, String script) throws IOException {
-        return shell(isRelease ? Release.V0_4_0.tool("Shell") : ToolRunner.withoutJbang("Shell"), aws, script);
+        return shell(isRelease ? PreviousRelease.tool("Shell") : ToolRunner.withoutJbang("Shell"), aws, script);
     }
 
     private ToolRunner shell(ToolRunner shell, StrictAws aws, String script) throws IOException {
@@ -39,7 +39,7 @@ class EarlierScriptsTest {
     }
 
     @Test
-    void anEarlierReleaseReadsTheRecordsOfAnInterruptedLoop() throws IOException {
+    void thePreviousReleaseReadsTheRecordsOfAnInterruptedLoop() throws IOException {
         String loop =
                 """
                 for (var id : List.of("%s", "%s")) {
@@ -60,7 +60,7 @@ class EarlierScriptsTest {
             assertThat(refused.err()).contains(repair);
 
             ToolRunner.Run run =
-                    shell(Release.V0_7_0.tool("Shell"), aws, repair + ";").run();
+                    shell(PreviousRelease.tool("Shell"), aws, repair + ";").run();
 
             assertThat(run.exit()).as("%s", run).isZero();
             assertThat(run.err()).doesNotContain("warning");
@@ -82,7 +82,7 @@ class EarlierScriptsTest {
 
         for (boolean isFirst : List.of(true, false)) {
             ToolRunner.Run run = (isFirst == isWrittenByRelease
-                            ? Release.V0_12_0.tool("Shell")
+                            ? PreviousRelease.tool("Shell")
                             : ToolRunner.withoutJbang("Shell"))
                     .aws(moto.url())
                     .env("XDG_STATE_HOME", folder.toString())

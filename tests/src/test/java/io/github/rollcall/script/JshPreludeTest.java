@@ -2,7 +2,6 @@ package io.github.rollcall.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.rollcall.compatibility.Release;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Tier;
 import io.github.rollcall.harness.ToolRunner;
@@ -30,24 +29,19 @@ class JshPreludeTest {
     @TempDir
     private Path folder;
 
-    private String output(Object version) throws IOException {
-        Path script =
-                Files.writeString(folder.resolve(version + ".jsh"), SCRIPT.replace("VERSION", version.toString()));
+    private String output() throws IOException {
+        Path script = Files.writeString(folder.resolve("print.jsh"), SCRIPT.replace("VERSION", ToolRunner.version()));
         Run run = ToolRunner.tool(script.toString()).args("hosts").start(folder, "from stdin\n");
         assertThat(run.exit()).as("%s", run).isZero();
         return run.out();
     }
 
     @Test
-    void aScriptPrintsTheSameAfterItsVersionIsRaised() throws IOException {
+    void aScriptCanPrintAndReadLines() throws IOException {
         Files.writeString(folder.resolve("hosts"), "one\ntwo\n");
         String expected = "1c2.5ab\nx\ntrue\n[1]\ncd\nhosts 7\n1,5\nFROM STDIN\n2\n";
 
-        assertThat(output(ToolRunner.version())).isEqualTo(expected);
-        if (Release.tested().anyMatch(Release.V0_3_0::equals)) {
-            assertThat(Release.V0_3_0.library()).exists();
-            assertThat(output(Release.V0_3_0)).isEqualTo(expected);
-        }
+        assertThat(output()).isEqualTo(expected);
     }
 
     @Test

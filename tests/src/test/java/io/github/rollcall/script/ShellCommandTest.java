@@ -40,11 +40,10 @@ class ShellCommandTest {
         assertThat(run.out()).isEmpty();
     }
 
-    /** The first script has no //DEPS, and the second requires the first release that has a shell. */
     @ParameterizedTest
-    @ValueSource(strings = {"", "0.4.0"})
-    void aJshFileHasTheEntryPointWithoutTheWordShell(String version) throws IOException {
-        String dependencies = version.isEmpty() ? "" : DEPS.replace(ToolRunner.version(), version);
+    @ValueSource(booleans = {false, true})
+    void aJshFileHasTheEntryPointWithoutTheWordShell(boolean hasDependencies) throws IOException {
+        String dependencies = hasDependencies ? DEPS : "";
         Path script = Files.writeString(
                 folder.resolve("task.jsh"), dependencies + "System.out.println(rc)\nrc.run(\"sh\", \"-c\", args[0])\n");
 
@@ -60,7 +59,20 @@ class ShellCommandTest {
 
         assertThat(run.errWithBuilding()).doesNotContain("sed: ");
         assertThat(run.exit()).as("%s", run).isEqualTo(3);
-        assertThat(run.out()).isEqualTo("Rollcall " + (version.isEmpty() ? ToolRunner.version() : version) + "\n");
+        assertThat(run.out()).isEqualTo("Rollcall " + ToolRunner.version() + "\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"task.jsh", "task.java"})
+    void aScriptOfAnotherVersionIsToldToRaiseIt(String name) throws IOException {
+        Path script = Files.writeString(folder.resolve(name), DEPS.replace(ToolRunner.version(), "0.0.1"));
+
+        Run run = ToolRunner.tool(script.toString()).run();
+
+        assertThat(run.exit()).as("%s", run).isEqualTo(78);
+        assertThat(run.err())
+                .contains("requires Rollcall 0.0.1", "//DEPS lines to " + ToolRunner.version())
+                .hasLineCount(1);
     }
 
     @Test

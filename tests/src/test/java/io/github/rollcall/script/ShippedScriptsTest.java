@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.github.rollcall.compatibility.Release;
+import io.github.rollcall.compatibility.PreviousRelease;
 import io.github.rollcall.harness.EtcdServer;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.harness.Programs;
@@ -229,10 +229,10 @@ class ShippedScriptsTest {
     }
 
     @Test
-    void aCopyOfTheRollOfAnEarlierReleaseWorksWithThisLibrary() throws IOException {
+    void aCopyOfTheRollOfThePreviousReleaseWorksWithThisLibrary() throws IOException {
         Balancer api = instant(aws.ipTargetGroup("api").with(FIRST, SECOND));
         String name = "roll-target-group.java";
-        Path copy = Files.writeString(folder.resolve(name), Release.V0_6_0.file("examples/operator/" + name));
+        Path copy = Files.writeString(folder.resolve(name), PreviousRelease.file("examples/operator/" + name));
         Path log = folder.resolve("log");
         assertThat(script(copy, "api", "false").run().exit()).isEqualTo(75);
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code tests/run} with stand-ins that record its steps. Maven's stand-in writes a given {@link RunReport}. */
@@ -29,6 +30,7 @@ class RunStepsTest {
         for (String file : List.of(
                 "lib/commit",
                 "tests/second-jdk",
+                "tests/previous-release",
                 "pom.xml",
                 "tests/pom.xml",
                 "tests/lint/exempt.txt",
@@ -160,19 +162,14 @@ class RunStepsTest {
                 .doesNotContain("script");
     }
 
-    @Test
-    void theRestBuildsOnlyTheOlderLayoutsAndTheNewestRelease() throws IOException {
-        Files.writeString(clone.resolve("lib/releases"), "# Releases\n0.1.0 a\n0.2.0 b\n0.3.0 c\n");
-        Files.writeString(clone.resolve("tests/layouts.txt"), "# Layouts\n0.1.0\n");
+    @ParameterizedTest
+    @CsvSource({"'', false", "--rest, true", "--all, true"})
+    void onlyTheLaterTiersBuildThePreviousRelease(String tier, boolean isBuilt) throws IOException {
+        program("tests/previous-release", "#!/bin/sh\ntouch previous\n");
 
-        run("tests/run --rest", "ran 1");
-        assertThat(clone.resolve("calls"))
-                .content()
-                .contains("rollcall:0.1.0\n", "rollcall:0.3.0\n")
-                .doesNotContain("0.2.0", "--install-releases");
+        run("tests/run " + tier, "ran 1");
 
-        run("tests/run --all", "ran 1");
-        assertThat(clone.resolve("calls")).content().contains("--install-releases");
+        assertThat(Files.exists(clone.resolve("previous"))).isEqualTo(isBuilt);
     }
 
     @Test

@@ -1,9 +1,6 @@
 package io.github.rollcall.install;
 
-import com.google.gson.JsonParser;
 import io.github.rollcall.install.internal.Catalog;
-import io.github.rollcall.install.internal.EarlierReleases;
-import io.github.rollcall.install.internal.EarlierReleases.Release;
 import io.github.rollcall.tool.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,9 +95,9 @@ final class PublishedFiles {
         }
     }
 
-    /** Adds the library and the scripts of this version, and of each earlier release that the Maven repository has. */
-    void addLibrariesAndScripts() throws IOException, InterruptedException {
-        addLibrary(version);
+    /** Adds the library and the scripts of this version. Those of other versions stay, so that a pinned script still runs. */
+    void addLibraryAndScripts() throws IOException {
+        addLibrary();
         // The operator scripts join the catalog only now, because they get no bundles.
         Path operator = checkout.resolve(OPERATOR_SCRIPTS);
         for (Path script : Files.isDirectory(operator)
@@ -114,19 +111,7 @@ final class PublishedFiles {
         for (Map.Entry<String, String> file : files.entrySet()) {
             Folders.write(folder.resolve(file.getKey()), url.addRepositoryTo(file.getValue()));
         }
-        files.put(ToolSource.CATALOG, catalog.json());
-        addScripts(version, files);
-        EarlierReleases releases = new EarlierReleases(checkout);
-        for (Release release : releases.list()) {
-            String jar = artifact("rollcall", release.version(), ".jar");
-            if (!release.version().equals(version) && Files.exists(repository.resolve(jar))) {
-                // Clients have cached a published release, so it is never replaced.
-                if (!Files.exists(folder.resolve("maven").resolve(jar + ".sha256"))) {
-                    addLibrary(release.version());
-                }
-                addScripts(release.version(), releases.files(release));
-            }
-        }
+        addPinnedScripts(files);
     }
 
     /** Returns the checkout's published scripts and its template by path. */
@@ -141,20 +126,20 @@ final class PublishedFiles {
         return files;
     }
 
-    /** Adds every artifact of a version. The merged jar comes last, because it marks the version as published. */
-    private void addLibrary(String release) throws IOException {
+    /** Adds every artifact. The merged jar comes last, because it marks the version as published. */
+    private void addLibrary() throws IOException {
         List<String> files = new ArrayList<>(
-                List.of(artifact("rollcall-parent", release, ".pom"), artifact("rollcall", release, ".pom")));
-        List<String> optional = new ArrayList<>(List.of(artifact("rollcall", release, "-sources.jar")));
-        for (String module : modules(release)) {
+                List.of(artifact("rollcall-parent", version, ".pom"), artifact("rollcall", version, ".pom")));
+        List<String> optional = new ArrayList<>(List.of(artifact("rollcall", version, "-sources.jar")));
+        for (String module : modules()) {
             Stream.of(".pom", "-sources.jar", ".jar")
-                    .forEach(ending -> optional.add(artifact(module, release, ending)));
+                    .forEach(ending -> optional.add(artifact(module, version, ending)));
         }
         optional.stream().filter(file -> Files.exists(repository.resolve(file))).forEach(files::add);
-        if (new JavadocJar(repository, release).isCurrent()) {
-            files.add(artifact("rollcall", release, "-javadoc.jar"));
+        if (new JavadocJar(repository, version).isCurrent()) {
+            files.add(artifact("rollcall", version, "-javadoc.jar"));
         }
-        files.add(artifact("rollcall", release, ".jar"));
+        files.add(artifact("rollcall", version, ".jar"));
         Path maven = folder.resolve("maven");
         for (String file : files) {
             byte[] content = Files.readAllBytes(repository.resolve(file));
@@ -165,14 +150,11 @@ final class PublishedFiles {
     }
 
     /**
-     * Returns the artifacts beside {@code rollcall} and its parent that a version can have. The installed list of modules names them,
+     * Returns the artifacts beside {@code rollcall} and its parent. The installed list of modules names them,
      * because a Maven repository can also contain artifacts that must not be published, such as the tests.
      */
-    private List<String> modules(String release) throws IOException {
-        Path list = repository.resolve(artifact("rollcall-lib", release, ".pom"));
-        if (!Files.exists(list)) {
-            return List.of("rollcall-all");
-        }
+    private List<String> modules() throws IOException {
+        Path list = repository.resolve(artifact("rollcall-lib", version, ".pom"));
         List<String> modules = new ArrayList<>(List.of("rollcall-lib"));
         MODULE.matcher(Files.readString(list))
                 .results()
@@ -182,27 +164,16 @@ final class PublishedFiles {
         return modules;
     }
 
-    /** Writes a release's scripts unchanged, with a catalog of its tools and its operator scripts. */
-    private void addScripts(String release, Map<String, String> files) throws IOException {
-        String json = files.get(ToolSource.CATALOG);
-        if (json == null) {
-            return;
-        }
-        Path to = folder.resolve("releases").resolve(release);
-        Catalog pinned = new Catalog(JsonParser.parseString(json).getAsJsonObject());
+    /** Writes the scripts unchanged into the folder of this version, with their own catalog. */
+    private void addPinnedScripts(Map<String, String> files) throws IOException {
+        Path to = folder.resolve("releases").resolve(version);
         for (Map.Entry<String, String> file : files.entrySet()) {
-            String name = file.getKey();
-            if (name.equals(Catalog.TEMPLATE)) {
-                // A copy of the template runs without the catalog, which names the repository for the other scripts.
-                Folders.write(to.resolve(name), url.addRepositoryTo(file.getValue()));
-            } else if (!name.equals(ToolSource.CATALOG)) {
-                Folders.write(to.resolve(name), file.getValue());
-            }
-            if (name.startsWith(OPERATOR_SCRIPTS)) {
-                pinned.addOperatorScript(name, file.getValue());
-            }
+            // A copy of the template runs without the catalog, which names the repository for the other scripts.
+            boolean isTemplate = file.getKey().equals(Catalog.TEMPLATE);
+            Folders.write(
+                    to.resolve(file.getKey()), isTemplate ? url.addRepositoryTo(file.getValue()) : file.getValue());
         }
-        writeCatalog(pinned, release, to);
+        writeCatalog(to);
     }
 
     /** Adds the installer of the bundles, and the recipes that use it. */
@@ -240,20 +211,20 @@ final class PublishedFiles {
 
     /** Writes the catalog and the checksums. They come last, because they refer to the other files. */
     void finish() throws IOException, InterruptedException {
-        writeCatalog(catalog, version, folder);
+        writeCatalog(folder);
         List<String> line = new ArrayList<>(List.of("sh", "-c", SUMS, "sh"));
         CHECKSUMMED.stream().filter(part -> Files.exists(folder.resolve(part))).forEach(line::add);
         Folders.write(folder.resolve("SHA256SUMS"), Program.run(new ProcessBuilder(line).directory(folder.toFile())));
     }
 
-    private void writeCatalog(Catalog published, String release, Path to) throws IOException {
-        published.removeCheckoutOnlyAliases();
-        published.useRepositoryOf(url.base());
+    private void writeCatalog(Path to) throws IOException {
+        catalog.removeCheckoutOnlyAliases();
+        catalog.useRepositoryOf(url.base());
         // JBang caches each address separately. With the version's own address, a new installer never takes a cached
         // older tool.
         // The file name is omitted, because with it JBang 0.132 cannot find a catalog in a subfolder on GitHub.
-        published.installFrom(url.forJbang() + "/releases/" + release);
-        Folders.write(to.resolve(ToolSource.CATALOG), published.json());
+        catalog.installFrom(url.forJbang() + "/releases/" + version);
+        Folders.write(to.resolve(ToolSource.CATALOG), catalog.json());
     }
 
     private Map<String, String> addresses(String base) {

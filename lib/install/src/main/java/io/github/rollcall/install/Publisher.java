@@ -2,7 +2,6 @@ package io.github.rollcall.install;
 
 import io.github.rollcall.install.internal.Catalog;
 import io.github.rollcall.install.internal.CatalogBranch;
-import io.github.rollcall.install.internal.EarlierReleases;
 import io.github.rollcall.install.internal.GitRemote;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.Log;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a checkout's tools as a JBang catalog, either to a folder for a static web server or to a git branch. Versions of
- * the library that were published before are kept.
+ * Publishes a checkout's tools as a JBang catalog, either to a folder for a static web server or to a git branch. The libraries
+ * and scripts that earlier publications wrote are kept.
  *
  * <p>A bundle is rebuilt only if it is older than its script, the library or the JDK.
  *
@@ -47,7 +46,7 @@ public final class Publisher {
     }
 
     /**
-     * Creates a publisher that includes an earlier release only if the Maven repository already has its library.
+     * Creates a publisher that includes the Javadoc only if the Maven repository already has it.
      *
      * @param checkout a folder with a {@code jbang-catalog.json}
      * @param repository the Maven repository in which the library is installed
@@ -65,13 +64,10 @@ public final class Publisher {
         this.tools = tools;
     }
 
-    /** Returns a publisher that first builds the libraries of earlier releases from the checkout's git history, and the Javadoc. */
-    public Publisher withEarlierReleases() {
-        Preparation builds = () -> {
-            new EarlierReleases(checkout).install(repository);
-            new JavadocJar(repository, PublishedFiles.versionOf(checkout)).install(checkout);
-        };
-        return new Publisher(checkout, repository, maker, builds, tools);
+    /** Returns a publisher that first builds the Javadoc. */
+    public Publisher withJavadoc() {
+        Preparation build = () -> new JavadocJar(repository, PublishedFiles.versionOf(checkout)).install(checkout);
+        return new Publisher(checkout, repository, maker, build, tools);
     }
 
     /**
@@ -107,7 +103,7 @@ public final class Publisher {
             // The slow steps come first, so that a failure does not leave new scripts beside an old library.
             publication.addBundles(maker, tools);
             preparation.run();
-            publication.addLibrariesAndScripts();
+            publication.addLibraryAndScripts();
             publication.addInstallerAndRecipes();
             publication.addIndexPage();
             publication.finish();
@@ -166,7 +162,7 @@ public final class Publisher {
             CatalogBranch copy = CatalogBranch.checkOut(target, branch, folder.path());
             preparation.run();
             PublishedFiles publication = new PublishedFiles(checkout, repository, folder.path(), base);
-            publication.addLibrariesAndScripts();
+            publication.addLibraryAndScripts();
             publication.addReadme();
             publication.finish();
             boolean changed = copy.push("Publish Rollcall " + publication.version(), checkout);

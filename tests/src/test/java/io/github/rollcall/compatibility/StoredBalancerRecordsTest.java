@@ -1,0 +1,121 @@
+package io.github.rollcall.compatibility;
+
+import static io.github.rollcall.compatibility.StoredFeatureDataTest.json;
+import static io.github.rollcall.compatibility.StoredFeatureDataTest.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.github.rollcall.etcd.EtcdConnection;
+import io.github.rollcall.etcd.EtcdTransaction;
+import io.github.rollcall.harness.EtcdServer;
+import io.github.rollcall.harness.InProcess;
+import io.github.rollcall.harness.Servers;
+import io.github.rollcall.harness.ToolRun;
+import io.github.rollcall.harness.aws.StrictAws;
+import io.github.rollcall.membership.internal.DnsChangeLog;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Opens lbmanager's records of Route 53 changes and of imported keys, and elb-presence's mark of a deregistration. */
+class StoredBalancerRecordsTest {
+    static final String IMPORTED = "/lbManager/elb/us-east-1/web/multiple/i-1";
+
+    @ParameterizedTest
+    @EnumSource(from = "V7")
+    void bothKindsOfRoute53ChangesAreFound(Format format) throws IOException {
+        Map<String, String> keys = strings(json(format, "dns-keys.json"));
+        try (EtcdServer server = EtcdServer.start();
+                EtcdConnection etcd = server.connect()) {
+            keys.forEach(server::put);
+            DnsChangeLog log = DnsChangeLog.in(etcd, "/lbManager");
+
+            Map.of(DnsChangeLog.Kind.ADDITION, "/dns-change/", DnsChangeLog.Kind.REMOVAL, "/dns-removal/")
+                    .forEach((kind, folder) -> assertThat(keys.keySet())
+                            .filteredOn(key -> key.contains(folder))
+                            .singleElement()
+                            .satisfies(key -> assertThat(log.last(kind, key.split(folder, 2)[1]))
+                                    .contains(keys.get(key))));
+        }
+    }
+
+    /** Only the record shows that the key is a copy, and that no host has written it. */
+    @ParameterizedTest
+    @EnumSource(from = "V7")
+    void theImportDeletesItsCopyOfAKeyThatHasLeftV2(Format format) throws Exception {
+        assumeFalse(Servers.areNewest(), "etcd 3.6 has no v2 API");
+        String other = IMPORTED.replace("i-1", "i-2");
+        try (EtcdServer server = EtcdServer.start("--enable-v2");
+                EtcdConnection etcd = server.connect()) {
+            EtcdTransaction copy = etcd.transaction();
+            strings(json(format, "import-keys.json")).forEach(copy::put);
+            copy.commit();
+            assertThat(server.all("/lbManager/")).containsOnlyKeys(IMPORTED);
+            setInV2(server, other);
+
+            try (ToolRun run = InProcess.script("LbManager")
+                    .args("import-v2", "--follow", "--endpoints=" + server.url())
+                    .start()) {
+                await().untilAsserted(() ->
+                        assertThat(server.all("/lbManager/")).as("%s", run).containsOnlyKeys(other));
+            }
+        }
+    }
+
+    static void setInV2(EtcdServer etcd, String key) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(etcd.url() + "/v2/keys" + key + "?value="))
+                .version(HttpClient.Version.HTTP_1_1)
+                .PUT(HttpRequest.BodyPublishers.noBody())
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.discarding())
+                        .statusCode())
+                .isEqualTo(201);
+    }
+
+    /** AWS still shows the member as healthy, so only the mark can cause a registration. */
+    @ParameterizedTest
+    @EnumSource(from = "V7")
+    void elbPresenceUndoesTheMarkedDeregistration(Format format, @TempDir Path state) throws IOException {
+        List<Path> marks = files(format.sample().resolve("departure-marks"));
+        assertThat(marks).hasSize(2);
+        for (Path mark : marks) {
+            Files.copy(mark, state.resolve(mark.getFileName()));
+        }
+        try (StrictAws aws = StrictAws.inRealTime().withoutLimits()) {
+            aws.targetGroup("web").healthyAfter(Duration.ZERO).with("i-1");
+
+            try (ToolRun run = InProcess.script("ElbPresence")
+                    .aws(aws.url())
+                    .env("STATE_DIRECTORY", state.toString())
+                    .args("--target-group=web", "--instance-id=i-1")
+                    .start()) {
+                run.awaitSaid(": ready", 1);
+
+                assertThat(aws.calls("RegisterTargets")).as("%s", run).hasSize(1);
+                assertThat(files(state))
+                        .map(Path::getFileName)
+                        .doesNotContainAnyElementsOf(
+                                marks.stream().map(Path::getFileName).toList());
+            }
+        }
+    }
+
+    static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+}
