@@ -33,7 +33,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- What the tools name as theirs: ./jbang and a release give it. -->
     <rollcall.commit>unknown</rollcall.commit>
-    <awssdk.version>2.57.8</awssdk.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <!-- The classic load balancer module did not resolve at the version above. This version is tested with that SDK core. -->
     <awssdk.classic.version>2.41.18</awssdk.classic.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -44,8 +44,8 @@
     -->
     <httpclient5.version>5.6.5</httpclient5.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jackson.version>2.23.0</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
     <vertx.version>5.1.10</vertx.version>
@@ -444,7 +444,7 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.13.2</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
