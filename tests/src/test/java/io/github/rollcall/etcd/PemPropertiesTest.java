@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.github.rollcall.tool.ExitCode;
 import io.github.rollcall.tool.RollcallException;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -46,10 +45,7 @@ class PemPropertiesTest {
         String both = Files.readString(cert) + Files.readString(key);
         for (int run = 0; run < 30; run++) {
             String text = pick("", "\uFEFF") + pick("", "subject=CN = büro\n") + both;
-            Files.writeString(
-                    cert,
-                    text.replace("\n", pick("\n", "\r\n", "\n    ", " ")),
-                    Charset.forName(pick("UTF-8", "UTF-16LE", "UTF-16BE")));
+            Files.writeString(cert, text.replace("\n", pick("\n", "\r\n", "\n    ", " ")));
 
             assertThat(PemFiles.sslContext(cert, cert, cert)).isNotNull();
         }

@@ -115,11 +115,11 @@ class ClusterCronCacheTest extends ClusterCronScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
-    void anIniFileIsReadAsPeopleSaveIt(String encoding) throws IOException {
+    @ValueSource(strings = {"", "\uFEFF"})
+    void anIniFileIsReadAsPeopleSaveIt(String mark) throws IOException {
         String text = "[Cache]\r\nFileName = \"~/my cache.json\" ; quoted\r\nEXPIRE_TIME = 600 # ten minutes\r\n"
                 + "[other]\r\nexpire_time = 0\r\n";
-        Files.write(folder.resolve(".clustercron.ini"), text.getBytes(encoding));
+        Files.writeString(folder.resolve(".clustercron.ini"), mark + text);
 
         assertAsks(1, null);
         assertAsks(0, null);

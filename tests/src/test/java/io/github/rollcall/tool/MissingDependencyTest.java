@@ -14,7 +14,6 @@ import io.github.rollcall.process.Monitoring;
 import io.github.rollcall.process.MonitoringOptions;
 import io.github.rollcall.process.Status;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,11 +131,10 @@ class MissingDependencyTest {
 
     @Test
     void aRoleNamesSts(@TempDir Path folder) throws IOException {
-        // UTF-16 also shows that a file which the SDK cannot parse does no harm in a real process.
+        // The byte order mark also shows that a file which the SDK cannot parse does no harm in a real process.
         Path config = Files.writeString(
                 folder.resolve("config"),
-                "[default]\nrole_arn = a\nsource_profile = default\naws_access_key_id = a\naws_secret_access_key = b",
-                StandardCharsets.UTF_16);
+                "\uFEFF[default]\nrole_arn = a\nsource_profile = default\naws_access_key_id = a\naws_secret_access_key = b");
 
         ToolRun run = without("sts")
                 .args("--use=aws")

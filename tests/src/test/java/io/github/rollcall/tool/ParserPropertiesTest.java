@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.github.rollcall.aws.RegionNames;
 import io.github.rollcall.harness.InProcess;
 import io.github.rollcall.tool.IniFile.Setting;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +82,7 @@ class ParserPropertiesTest {
                         .append(indent + pick(name, name.toUpperCase(Locale.ROOT)) + pick("=", " = ", ":\t"))
                         .append(quote + value + quote + pick("", " ", " # it's", "\t; \"c\"") + newline);
             }
-            byte[] bytes = file.toString().getBytes(Charset.forName(pick("UTF-8", "UTF-16LE", "UTF-16BE")));
+            byte[] bytes = file.toString().getBytes(StandardCharsets.UTF_8);
 
             IniFile ini = IniFile.parse("f.ini", TextFiles.decode(bytes));
 

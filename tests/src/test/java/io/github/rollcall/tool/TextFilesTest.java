@@ -16,12 +16,20 @@ class TextFilesTest {
     @TempDir
     Path folder;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void everyEncodingAndLineEndingGivesTheSameText(String encoding) throws IOException {
-        Path file = Files.writeString(folder.resolve("f"), "\uFEFFbüro\r\n漢\rc\n", Charset.forName(encoding));
+    @Test
+    void aByteOrderMarkAndEveryLineEndingGiveTheSameText() throws IOException {
+        Path file = Files.writeString(folder.resolve("f"), "\uFEFFbüro\r\n漢\rc\n");
 
         assertThat(TextFiles.read(file)).isEqualTo("büro\n漢\nc\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "x-UTF-16LE-BOM", "UTF-32"})
+    void aFileInAnotherEncodingMustBeSavedAsUtf8(String encoding) throws IOException {
+        Path file = Files.writeString(folder.resolve("f"), "region = büro\r\n", Charset.forName(encoding));
+
+        assertThatThrownBy(() -> TextFiles.read(file))
+                .hasMessage(file + " is not a text file in UTF-8; save it as UTF-8");
     }
 
     @Test

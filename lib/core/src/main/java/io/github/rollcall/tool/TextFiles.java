@@ -2,13 +2,12 @@ package io.github.rollcall.tool;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads small text files in the encodings and with the line endings that common editors produce. */
+/** Reads small text files in UTF-8, with the byte order mark and the line endings that common editors produce. */
 @NullMarked
 public final class TextFiles {
     /** The size limit for configuration files, keys and certificates, in bytes (1 MiB). */
@@ -26,8 +25,8 @@ public final class TextFiles {
     }
 
     /**
-     * Reads a file in UTF-8, UTF-16 or UTF-32. The byte order mark is removed, and all line endings become {@code \n}.
-     * A byte that is not valid in the encoding becomes U+FFFD, so that a comment in another encoding does no harm.
+     * Reads a file in UTF-8. The byte order mark is removed, and all line endings become {@code \n}.
+     * A byte that is not valid UTF-8 becomes U+FFFD, so that a comment in another encoding does no harm.
      * Check the parts that you use with {@link #isDecoded}.
      *
      * @param limit the largest accepted size in bytes
@@ -35,9 +34,18 @@ public final class TextFiles {
      * @throws RollcallException with {@link ExitCode#DATA} and the file's name, if it is too large or is not text
      */
     public static String read(Path file, int limit) throws IOException {
-        String text = decode(readBytes(file, limit));
+        return text(file.toString(), readBytes(file, limit));
+    }
+
+    /**
+     * Decodes the content of a file as {@link #read(Path, int)} does.
+     *
+     * @param name the file's name for the message
+     */
+    public static String text(String name, byte[] content) {
+        String text = decode(content);
         if (text.indexOf('\0') >= 0) {
-            throw new RollcallException(ExitCode.DATA, file + " is not a text file; save it as UTF-8");
+            throw new RollcallException(ExitCode.DATA, name + " is not a text file in UTF-8; save it as UTF-8");
         }
         return text;
     }
@@ -61,42 +69,15 @@ public final class TextFiles {
 
     /** Decodes bytes as {@link #read(Path, int)} does, but does not reject binary data. */
     public static String decode(byte[] bytes) {
-        String text = new String(bytes, encoding(bytes));
+        String text = new String(bytes, StandardCharsets.UTF_8);
         // Files that were concatenated have a byte order mark at the start of a later line.
         String lines = text.replace("\r\n", "\n").replace('\r', '\n').replace("\n\uFEFF", "\n");
         return lines.startsWith("\uFEFF") ? lines.substring(1) : lines;
     }
 
-    /** Returns true if this part of a file was valid in the file's encoding. */
+    /** Returns true if this part of a file was valid UTF-8. */
     public static boolean isDecoded(String text) {
         return text.indexOf('\uFFFD') < 0;
-    }
-
-    private static Charset encoding(byte[] bytes) {
-        if (startsWith(bytes, 0xFF, 0xFE, 0, 0)) {
-            return Charset.forName("UTF-32LE");
-        }
-        if (startsWith(bytes, 0, 0, 0xFE, 0xFF)) {
-            return Charset.forName("UTF-32BE");
-        }
-        // Without a byte order mark, UTF-16 is recognized by the zero bytes of its first two ASCII characters.
-        boolean mayBeUtf16 = bytes.length >= 4 && bytes.length % 2 == 0;
-        if (startsWith(bytes, 0xFF, 0xFE) || (mayBeUtf16 && bytes[1] == 0 && bytes[3] == 0)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        if (startsWith(bytes, 0xFE, 0xFF) || (mayBeUtf16 && bytes[0] == 0 && bytes[2] == 0)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return StandardCharsets.UTF_8;
-    }
-
-    private static boolean startsWith(byte[] bytes, int... prefix) {
-        for (int i = 0; i < prefix.length; i++) {
-            if (i >= bytes.length || Byte.toUnsignedInt(bytes[i]) != prefix[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static String size(int bytes) {

@@ -40,7 +40,7 @@ public final class ScriptShell {
         if (isInputATerminal()) {
             return InteractiveShell.run();
         }
-        String script = TextFiles.decode(System.in.readAllBytes());
+        String script = TextFiles.text("standard input", System.in.readAllBytes());
         return runScript("standard input", script, script, List.of());
     }
 

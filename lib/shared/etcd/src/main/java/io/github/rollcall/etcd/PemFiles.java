@@ -148,7 +148,8 @@ public final class PemFiles {
             }
         }
         if (found.isEmpty()) {
-            throw new RollcallException(ExitCode.CONFIG, file + " contains no certificate: expected PEM");
+            throw new RollcallException(
+                    ExitCode.CONFIG, file + " contains no certificate: expected PEM, saved as UTF-8");
         }
         return found;
     }
@@ -157,7 +158,8 @@ public final class PemFiles {
     private PrivateKey privateKey(Path file, PublicKey publicKey) throws GeneralSecurityException {
         List<Block> blocks = blocks(file, KEY);
         if (blocks.isEmpty()) {
-            throw new RollcallException(ExitCode.CONFIG, file + " contains no private key: expected PEM");
+            throw new RollcallException(
+                    ExitCode.CONFIG, file + " contains no private key: expected PEM, saved as UTF-8");
         }
         Block block = blocks.get(0);
         if (block.label().startsWith("ENCRYPTED") || block.body().contains(",ENCRYPTED")) {
